@@ -92,11 +92,13 @@ impl Ring {
     /// Causes of one chunk.
     const CHUNK: usize = 4_096;
 
+    #[inline]
     fn len(&self) -> usize {
         let last = self.chunks.last().map_or(0, Vec::len);
         self.chunks.len().saturating_sub(1) * Ring::CHUNK + last
     }
 
+    #[inline]
     fn push(&mut self, cause: Cause) {
         match self.chunks.last_mut().filter(|last| last.len() < Ring::CHUNK) {
             Some(last) => last.push(cause),
@@ -192,6 +194,7 @@ impl Causes {
         self.recording
     }
 
+    #[inline]
     pub(super) fn record(&mut self, cause: Cause) {
         if self.ring.len() < self.most {
             self.ring.push(cause);

@@ -12,7 +12,7 @@ use super::id::{HostId, ProcessId};
 use super::impair::Impairment;
 use super::intercept::Interception;
 use super::net::{Between, CutId};
-use super::process::{Input, Interface, Slot};
+use super::process::{Input, Interface};
 use super::time::{SimDuration, SimTime};
 use super::trigger::MarkTrigger;
 use super::volume::{FileName, Record, Volume, single};
@@ -279,9 +279,8 @@ impl World {
             return false;
         }
         self.intervene(process, What::Admin);
-        let interface = self.core.slabs.interface::<I>();
-        let index = self.core.slabs.put::<I>(interface, message);
-        self.core.tell(process, Input::Admin(Slot { interface, index }));
+        let command = self.core.slabs.put_anywhere::<I>(message);
+        self.core.tell(process, Input::Admin(command));
         true
     }
 

@@ -184,6 +184,7 @@ impl Clock {
         Clock { booted_ns, drift_ppm, ..Clock::default() }
     }
 
+    #[inline]
     pub(super) fn read(self, now: SimTime) -> LocalTime {
         let local = self.counted(now);
         LocalTime {
@@ -193,11 +194,16 @@ impl Clock {
     }
 
     /// Since the start of the run.
+    #[inline]
     fn counted(self, now: SimTime) -> u64 {
         let ns = now.as_nanos() - self.since_ns;
-        let rate = 1_000_000 + i128::from(self.drift_ppm);
-        let drifted = || u64::try_from(i128::from(ns) * rate / 1_000_000).unwrap_or(0);
-        self.counted_ns + if self.drift_ppm == 0 { ns } else { drifted() }
+        self.counted_ns + if self.drift_ppm == 0 { ns } else { Clock::drifted(ns, self.drift_ppm) }
+    }
+
+    #[cold]
+    fn drifted(ns: u64, drift_ppm: i32) -> u64 {
+        let rate = 1_000_000 + i128::from(drift_ppm);
+        u64::try_from(i128::from(ns) * rate / 1_000_000).unwrap_or(0)
     }
 
     /// It runs at another rate from now on.
@@ -207,6 +213,7 @@ impl Clock {
     }
 
     /// A span of this clock in the engine's time, rounded up: by its own clock no timer is early.
+    #[inline(never)]
     pub(super) fn to_sim(self, span: SimDuration) -> SimDuration {
         let rate = u128::try_from(1_000_000 + i128::from(self.drift_ppm)).unwrap_or(1).max(1);
         let ns = (u128::from(span.as_nanos()) * 1_000_000).div_ceil(rate);
@@ -336,8 +343,13 @@ impl Core {
         Noise::of(self.address(name), PROCESS_KEY, 0)
     }
 
-    #[inline]
     pub(super) fn schedule(&mut self, at: SimTime, event: Event) -> Handle {
+        self.schedule_in_place(at, event)
+    }
+
+    /// The same for what most events are: it is written into its slot, not copied there.
+    #[inline(always)]
+    pub(super) fn schedule_in_place(&mut self, at: SimTime, event: Event) -> Handle {
         if at == self.now && !self.granted.is_empty() {
             self.postpone_grants();
         }
@@ -358,6 +370,7 @@ impl Core {
     }
 
     /// Keeps the cause of the event that began, if anybody wants causes.
+    #[inline]
     pub(super) fn bind(&mut self, process: ProcessId, bound: &Bound, what: What) {
         if self.causes.recording() {
             let Bound { cause, gate, .. } = *bound;
@@ -366,6 +379,7 @@ impl Core {
     }
 
     /// What an input is to a path.
+    #[inline]
     pub(super) fn what(&self, input: Input, bound: &Bound) -> What {
         match input {
             Input::Started => What::Started,
@@ -389,12 +403,13 @@ impl Core {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn fold(&mut self, process: ProcessId, kind: u64, arg: u64) {
         let who = u64::from(process.0) << 32 | kind;
         self.digest = self.digest.with_words([self.now.as_nanos(), who, arg]);
     }
 
+    #[inline]
     pub(super) fn note(&mut self, by: ProcessId, note: Note) {
         let [a, b, c, d, e] = note.fields;
         let who = u64::from(by.0) << 16 | u64::from(note.kind);
@@ -406,7 +421,7 @@ impl Core {
     /// Whether something comes before whatever follows from the event under way at once: another
     /// event that is due, or a blow by those who watch, if they were told anything.
     pub(super) fn is_interrupted(&mut self) -> bool {
-        self.list.peek() == Some(self.now)
+        self.list.has_due(self.now)
             || self.notes.last().is_some_and(|entry| entry.event == self.event)
             || self.turns.last().is_some_and(|turn| turn.at == self.now)
             || self.hits.last().is_some_and(|hit| hit.at == self.now)

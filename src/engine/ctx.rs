@@ -46,15 +46,26 @@ impl<'a> Ctx<'a> {
     }
 
     /// Ends the step: the process dies here if a crash point was hit.
-    #[inline]
-    pub(super) fn finish(self) {
+    #[inline(always)]
+    pub(super) fn finish(&mut self) {
         if self.fuse != u32::MAX {
-            let crash = Crash { effects: 0, power: self.power };
-            match self.held {
-                Some((batch, _)) if !self.dead => self.core.held.push(batch, Effect::Crash(crash)),
-                Some(_) | None => self.core.crash(self.me, crash),
-            }
+            self.crash();
         }
+    }
+
+    #[cold]
+    fn crash(&mut self) {
+        let crash = Crash { effects: 0, power: self.power };
+        match self.held {
+            Some((batch, _)) if !self.dead => self.core.held.push(batch, Effect::Crash(crash)),
+            Some(_) | None => self.core.crash(self.me, crash),
+        }
+    }
+
+    /// Whether an effect happens at once, and nobody counts it.
+    #[inline(always)]
+    const fn is_plain(&self) -> bool {
+        self.fuse == u32::MAX && !self.dead && self.held.is_none()
     }
 
     #[inline]
@@ -101,6 +112,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
+    #[inline]
     fn host(&self) -> HostId {
         self.core.processes[self.me.index()].host
     }
@@ -109,6 +121,7 @@ impl<'a> Ctx<'a> {
     #[inline]
     fn to_sim(&self, span: SimDuration) -> SimDuration {
         if self.core.has_drift {
+            std::hint::cold_path();
             self.core.hosts[self.host().index()].clock.to_sim(span)
         } else {
             span
@@ -116,6 +129,7 @@ impl<'a> Ctx<'a> {
     }
 
     /// The clocks of the host.
+    #[inline]
     pub fn now(&self) -> LocalTime {
         self.core.hosts[self.host().index()].clock.read(self.core.now)
     }
@@ -193,6 +207,7 @@ impl<'a> Ctx<'a> {
     }
 
     /// Sends. A dead connection shows as an event, or has shown.
+    #[inline]
     pub fn send<I: Interface>(&mut self, conn: Conn, message: I::Message) {
         self.send_message::<I>(conn, message, None);
     }
@@ -202,12 +217,14 @@ impl<'a> Ctx<'a> {
         self.send_message::<I>(conn, message, Some(gate));
     }
 
-    #[inline]
+    #[inline(always)]
     fn send_message<I: Interface>(&mut self, conn: Conn, message: I::Message, gate: Option<Gate>) {
         let spoken = self.core.interface_of(conn);
-        let interface = self.core.slabs.interface_like::<I>(spoken);
-        let index = self.core.slabs.put::<I>(interface, message);
-        self.send_slot(conn, Slot { interface, index }, gate);
+        let message = self.core.slabs.put::<I>(spoken, message);
+        if gate.is_none() && self.is_plain() {
+            return self.core.send(conn, message, EventId(0));
+        }
+        self.send_slot(conn, message, gate);
     }
 
     #[inline(never)] // once, not for each interface
@@ -252,13 +269,13 @@ impl<'a> Ctx<'a> {
     }
 
     /// Arms a timer: a span of the host's own clock.
-    #[inline]
+    #[inline(never)]
     pub fn arm(&mut self, span: SimDuration, tag: Tag) -> Timer {
         if !self.spend() {
             return Timer::NONE;
         }
         let span = self.to_sim(span);
-        Timer(self.core.schedule(self.work_done() + span, Event::timer(self.me, tag)))
+        Timer(self.core.schedule_in_place(self.work_done() + span, Event::timer(self.me, tag)))
     }
 
     /// Arms the timer of a round that this process repeats, with others or alone, and that left
@@ -325,16 +342,16 @@ impl<'a> Ctx<'a> {
     }
 
     /// Disarms a timer. `false`: it had gone off or was never armed.
-    #[inline]
+    #[inline(never)]
     pub fn cancel(&mut self, timer: Timer) -> bool {
-        if self.core.list.cancel(timer.0).is_some() {
-            return true;
-        }
-        // Due while the process was stopped: it waits among the parked inputs.
+        self.core.list.cancel(timer.0).is_some()
+            || timer != Timer::NONE && self.core.parks(self.me) && self.cancel_parked(timer)
+    }
+
+    /// Due while the process was stopped: it waits among the parked inputs.
+    #[cold]
+    fn cancel_parked(&mut self, timer: Timer) -> bool {
         let parked = &mut self.core.processes[self.me.index()].parked;
-        if timer == Timer::NONE || parked.is_empty() {
-            return false;
-        }
         let at = parked.iter().position(|waiting| waiting.handle == timer.0);
         let removed = at.is_some_and(|at| parked.remove(at).is_some());
         self.core.refresh_waits(self.me);
@@ -510,7 +527,7 @@ impl<'a> Ctx<'a> {
             return;
         }
         let batch = self.core.held.open(self.me);
-        self.core.schedule(done, Event::Worked { batch });
+        self.core.schedule_in_place(done, Event::Worked { batch });
         self.held = Some((batch, done));
     }
 

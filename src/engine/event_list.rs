@@ -17,11 +17,14 @@ const DIGIT_BITS: u32 = 6;
 const DIGITS: usize = 64;
 const LEVELS: usize = 11; // 11 x 6 bits cover 64
 /// A bucket of at most so many events is sorted instead of being dealt out further.
-const BOTTOM_MAX: usize = 48;
-/// A bottom that grew beyond this goes back to the wheel, so that an insertion stays short.
-const BOTTOM_SPILL: usize = 2 * BOTTOM_MAX;
-/// Among so many that are due next the place of a new event is looked for one by one.
-const NEAR: usize = 8;
+const BOTTOM_MAX: usize = 512;
+/// Nor is one above this level, which spans 17 ms: messages go into the bottom, and time-outs, most
+/// of which are cancelled, do not.
+const BOTTOM_LEVEL_MAX: usize = 4;
+/// A bottom in which a new event had to pass so many goes back to the wheel.
+const PASSED_MAX: usize = 64;
+/// So few are sorted by comparing them.
+const FEW: usize = 8;
 
 /// Which event; stale once it fired or was cancelled (the generation tells later tenants apart).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -76,13 +79,14 @@ struct Node<E> {
 /// Where the entry of an event lies; of a free slot `index` is the next free one.
 #[derive(Clone, Copy)]
 struct Place {
-    /// [`BOTTOM`] and [`ASIDE`]: in no bucket.
+    /// [`BOTTOM`], [`ASIDE`] and [`FRESH`]: in no bucket.
     bucket: u32,
     index: u32,
 }
 
 const BOTTOM: u32 = u32::MAX;
 const ASIDE: u32 = u32::MAX - 1;
+const FRESH: u32 = u32::MAX - 2;
 const IN_BOTTOM: Place = Place { bucket: BOTTOM, index: 0 };
 const NO_SLOT: u32 = u32::MAX;
 
@@ -98,6 +102,9 @@ pub struct EventList<E> {
     /// The events before `bottom_end`, the next one last.
     bottom: Vec<Entry>,
     bottom_end: u64,
+    /// Later ones that came since the hand was turned, in no order: most time-outs are cancelled
+    /// before it turns again, and never see the wheel.
+    fresh: Vec<Entry>,
     /// What waits to be moved to a time.
     aside: Vec<Entry>,
     /// When the last event left.
@@ -124,6 +131,7 @@ impl<E: Copy> EventList<E> {
             occupied: [0; LEVELS],
             bottom: Vec::new(),
             bottom_end: 0,
+            fresh: Vec::new(),
             aside: Vec::new(),
             now: 0,
             hand: 0,
@@ -141,18 +149,24 @@ impl<E: Copy> EventList<E> {
     #[inline(always)] // the event is written in its place, not copied there
     pub fn schedule(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
         let time = at.as_nanos();
-        assert!(self.now <= time, "scheduled into the past: {time} < {}", self.now);
+        assert!(self.now <= time, "scheduled into the past");
         let sequence = self.sequence_next;
         self.sequence_next += 1;
         let cause = cause.0 as u32; // EVENTS_PER_RUN_MAX fits
-        let slot = if self.free == NO_SLOT { self.nodes.len() as u32 } else { self.free };
-        let place = self.put(Entry { time, order: u64::from(sequence) << 32 | u64::from(slot) });
-        let generation = self.occupy(slot, place, event, cause);
+        if self.free == NO_SLOT {
+            self.grow(event);
+        }
+        let slot = self.free;
+        let node = &mut self.nodes[slot as usize];
+        self.free = node.place.index;
+        (node.event, node.cause, node.place) = (event, cause, IN_BOTTOM);
+        let generation = node.generation;
+        self.put(Entry { time, order: u64::from(sequence) << 32 | u64::from(slot) });
         Handle { slot, generation }
     }
 
     /// Takes an event out. `None`: it fired or was cancelled before.
-    #[inline]
+    #[inline(always)]
     pub fn cancel(&mut self, handle: Handle) -> Option<E> {
         let slot = handle.slot as usize;
         let node = self.nodes.get(slot)?;
@@ -163,23 +177,37 @@ impl<E: Copy> EventList<E> {
         Some(self.vacate(slot).event)
     }
 
-    #[inline]
+    #[inline(always)]
     fn unlink(&mut self, slot: usize) {
         let Place { bucket, index } = self.nodes[slot].place;
-        if bucket < ASIDE {
-            return self.take_from_bucket(bucket as usize, index);
+        match bucket {
+            FRESH => {
+                let last = self.fresh.pop().expect("it lies there");
+                if let Some(gap) = self.fresh.get_mut(index as usize) {
+                    *gap = last;
+                    self.nodes[last.slot()].place.index = index;
+                }
+            }
+            BOTTOM | ASIDE => self.take_from_line(bucket, slot),
+            _ => self.take_from_bucket(bucket as usize, index),
         }
+    }
+
+    /// Out of the bottom, or of what was set aside.
+    #[inline(never)]
+    fn take_from_line(&mut self, bucket: u32, slot: usize) {
         let place = if bucket == BOTTOM { &mut self.bottom } else { &mut self.aside };
         let at = place.iter().position(|entry| entry.slot() == slot);
         place.remove(at.expect("it lies there"));
     }
 
-    /// The next event, which stays.
-    pub fn first(&mut self) -> Option<Due<E>> {
-        let at = self.peek()?;
-        let slot = self.bottom.last()?.slot();
-        let Node { event, cause, generation, .. } = self.nodes[slot];
-        let handle = Handle { slot: slot as u32, generation };
+    /// The event of which `peek` has told, which stays.
+    #[inline(always)]
+    pub fn first(&self) -> Option<Due<&E>> {
+        let entry = self.bottom.last()?;
+        let Node { ref event, cause, generation, .. } = self.nodes[entry.slot()];
+        let handle = Handle { slot: entry.slot() as u32, generation };
+        let at = SimTime::from_nanos(entry.time);
         Some(Due { handle, at, cause: EventId(cause.into()), event })
     }
 
@@ -202,7 +230,8 @@ impl<E: Copy> EventList<E> {
         self.sequence_next += 1;
         self.now = self.now.min(time);
         let entry = Entry { time, order: u64::from(sequence) << 32 | u64::from(handle.slot) };
-        self.nodes[handle.slot as usize].place = self.put(entry);
+        self.nodes[handle.slot as usize].place = IN_BOTTOM;
+        self.put(entry);
     }
 
     /// When the next event is due.
@@ -214,15 +243,24 @@ impl<E: Copy> EventList<E> {
         self.bottom.last().map(|entry| SimTime::from_nanos(entry.time))
     }
 
+    /// Whether the next event is due at this moment; the hand is turned only if it must be.
+    #[inline]
+    pub fn has_due(&mut self, at: SimTime) -> bool {
+        let is_later = self.bottom.is_empty() && at.as_nanos() < self.bottom_end;
+        !is_later && self.peek() == Some(at)
+    }
+
     /// Takes the next event.
     #[inline]
     pub fn pop(&mut self) -> Option<Due<E>> {
-        self.pop_by(SimTime::NEVER)
+        let Due { handle, at, cause, event } = self.pop_by(SimTime::NEVER)?;
+        Some(Due { handle, at, cause, event: *event })
     }
 
-    /// Takes the next event, if it is due by then.
-    #[inline]
-    pub fn pop_by(&mut self, until: SimTime) -> Option<Due<E>> {
+    /// Takes the next event, if it is due by then. It is read where it lay: a copy of an enum is
+    /// made in odd pieces, and whoever reads its fields waits for them.
+    #[inline(always)]
+    pub fn pop_by(&mut self, until: SimTime) -> Option<Due<&E>> {
         if self.bottom.is_empty() {
             self.fill_bottom();
         }
@@ -231,20 +269,21 @@ impl<E: Copy> EventList<E> {
         self.now = entry.time;
         let Node { event, cause, generation, .. } = self.vacate(entry.slot());
         Some(Due {
-            handle: Handle { slot: entry.slot() as u32, generation },
+            handle: Handle { slot: entry.slot() as u32, generation: generation.wrapping_sub(1) },
             at: SimTime::from_nanos(entry.time),
-            cause: EventId(cause.into()),
+            cause: EventId((*cause).into()),
             event,
         })
     }
 
     /// Takes every event that `keep` refuses out, in no order; for the death of a process.
     pub fn retain(&mut self, mut keep: impl FnMut(&E) -> bool, mut dropped: impl FnMut(E)) {
+        self.deal_out_fresh();
         for at in 0..self.buckets.len() {
             let mut bucket = self.empty(at);
             while let Some(entry) = self.entries.pop(&mut bucket) {
                 if keep(&self.nodes[entry.slot()].event) {
-                    self.nodes[entry.slot()].place = self.put_in_bucket(entry); // the same
+                    self.put_in_bucket(entry); // the same
                 } else {
                     dropped(self.vacate(entry.slot()).event);
                 }
@@ -264,50 +303,58 @@ impl<E: Copy> EventList<E> {
         (self.bottom, self.aside) = (bottom, aside);
     }
 
-    /// Writes the event into the slot; its generation.
+    /// One more slot, which is free.
     #[inline(always)]
-    fn occupy(&mut self, slot: u32, place: Place, event: E, cause: u32) -> u32 {
-        let Some(node) = self.nodes.get_mut(slot as usize) else {
-            self.nodes.push(Node { event, cause, generation: 0, place });
-            return 0;
-        };
-        self.free = node.place.index;
-        (node.event, node.cause, node.place) = (event, cause, place);
-        node.generation
+    fn grow(&mut self, event: E) {
+        std::hint::cold_path();
+        self.free = self.nodes.len() as u32;
+        let place = Place { bucket: BOTTOM, index: NO_SLOT };
+        self.nodes.push(Node { event, cause: 0, generation: 0, place });
     }
 
     #[inline]
-    fn vacate(&mut self, slot: usize) -> Node<E> {
+    fn vacate(&mut self, slot: usize) -> &Node<E> {
         let node = &mut self.nodes[slot];
-        let left = *node;
         node.generation = node.generation.wrapping_add(1);
         node.place.index = std::mem::replace(&mut self.free, slot as u32);
-        left
+        node
     }
 
+    /// Gives a place to an event whose node says that it lies in the bottom.
     #[inline(always)]
-    fn put(&mut self, entry: Entry) -> Place {
+    fn put(&mut self, entry: Entry) {
         if entry.time < self.bottom_end {
-            self.put_in_bottom(entry)
+            self.put_in_bottom(entry);
         } else {
-            self.put_in_bucket(entry)
+            self.nodes[entry.slot()].place =
+                Place { bucket: FRESH, index: self.fresh.len() as u32 };
+            self.fresh.push(entry);
         }
+    }
+
+    fn deal_out_fresh(&mut self) {
+        let mut fresh = std::mem::take(&mut self.fresh);
+        fresh.iter().for_each(|entry| self.put_in_bucket(*entry));
+        fresh.clear();
+        self.fresh = fresh;
     }
 
     /// Into the bucket of a time at or after the end of the bottom: its highest digit that differs
     /// from the hand's gives the level.
-    #[inline]
-    fn put_in_bucket(&mut self, entry: Entry) -> Place {
+    #[inline(always)]
+    fn put_in_bucket(&mut self, entry: Entry) {
         let differ = entry.time ^ self.hand;
         let level = (63 - (differ | 1).leading_zeros()) / DIGIT_BITS;
         let digit = (entry.time >> (DIGIT_BITS * level)) as usize & (DIGITS - 1);
         let level = level as usize;
         let at = level * DIGITS + digit;
         self.occupied[level] |= 1 << digit;
-        Place { bucket: at as u32, index: self.entries.push(&mut self.buckets[at], entry) }
+        let index = self.entries.push(&mut self.buckets[at], entry);
+        self.nodes[entry.slot()].place = Place { bucket: at as u32, index };
     }
 
     /// The top of the bucket fills the gap.
+    #[inline(always)]
     fn take_from_bucket(&mut self, bucket: usize, index: u32) {
         let top = self.entries.pop(&mut self.buckets[bucket]).expect("it lies there");
         if self.buckets[bucket].len == 0 {
@@ -325,39 +372,34 @@ impl<E: Copy> EventList<E> {
 
     /// Behind all that is due no later: few as a rule, since most of what comes in is due soon.
     #[inline(always)]
-    fn put_in_bottom(&mut self, entry: Entry) -> Place {
-        let from = self.hand.max(self.now);
-        if BOTTOM_SPILL <= self.bottom.len() && from + 1 < self.bottom_end {
-            return self.spill_bottom(from, entry);
+    fn put_in_bottom(&mut self, entry: Entry) {
+        self.bottom.push(entry);
+        if PASSED_MAX < sink(&mut self.bottom, entry, |other| other.time <= entry.time) {
+            self.spill_bottom();
         }
-        let far = self.bottom.len().saturating_sub(NEAR);
-        let mut at = self.bottom.len();
-        while far < at && self.bottom[at - 1].time <= entry.time {
-            at -= 1;
-        }
-        if at == far {
-            at = self.bottom[..far].partition_point(|other| entry.time < other.time);
-        }
-        self.bottom.insert(at, entry);
-        IN_BOTTOM
     }
 
     /// Deals the bottom out again around the present. What was scheduled before an event that had
     /// already been looked at stays: the wheel does not turn back.
     #[cold]
-    fn spill_bottom(&mut self, from: u64, entry: Entry) -> Place {
+    fn spill_bottom(&mut self) {
+        let from = self.hand.max(self.now);
+        if self.bottom_end <= from + 1 {
+            return;
+        }
         (self.hand, self.bottom_end) = (from, from);
         let mut bottom = std::mem::take(&mut self.bottom);
         let staying = bottom.partition_point(|entry| from <= entry.time);
         for entry in bottom.drain(..staying) {
-            self.nodes[entry.slot()].place = self.put_in_bucket(entry);
+            self.put_in_bucket(entry);
         }
         self.bottom = bottom;
-        self.put(entry)
     }
 
     /// Turns the hand to the next occupied bucket until the bottom holds its events, sorted.
+    #[inline(never)]
     fn fill_bottom(&mut self) {
+        self.deal_out_fresh();
         while let Some(level) = self.occupied.iter().position(|digits| *digits != 0) {
             let digit = self.occupied[level].trailing_zeros() as usize;
             let shift = DIGIT_BITS * level as u32;
@@ -365,19 +407,77 @@ impl<E: Copy> EventList<E> {
             let high = if above < 64 { self.hand >> above << above } else { 0 };
             self.hand = high | (digit as u64) << shift;
             let mut bucket = self.empty(level * DIGITS + digit);
-            if level == 0 || bucket.len as usize <= BOTTOM_MAX {
-                while let Some(entry) = self.entries.pop(&mut bucket) {
-                    self.nodes[entry.slot()].place = IN_BOTTOM;
-                    self.bottom.push(entry);
-                }
-                self.bottom.sort_unstable_by_key(|entry| Reverse(*entry));
+            let len = bucket.len as usize;
+            if level == 0 || level <= BOTTOM_LEVEL_MAX && len <= BOTTOM_MAX {
                 self.bottom_end = self.hand.saturating_add(1_u64 << shift);
-                return;
+                return self.sort_into_bottom(bucket, shift);
             }
             self.bottom_end = self.hand;
-            while let Some(entry) = self.entries.pop(&mut bucket) {
-                self.nodes[entry.slot()].place = self.put_in_bucket(entry);
+            while let Some(places) = self.entries.top(bucket) {
+                for place in places {
+                    self.put_in_bucket(self.entries.at(place));
+                }
+                self.entries.drop_top(&mut bucket);
             }
+        }
+    }
+
+    /// Of a bucket whose times differ in so many bits. Nothing is fresh, so that there is room to sort.
+    fn sort_into_bottom(&mut self, mut bucket: Stack, bits: u32) {
+        let is_counted = (FEW..=BOTTOM_MAX).contains(&(bucket.len as usize));
+        let all = if is_counted { &mut self.fresh } else { &mut self.bottom };
+        while let Some(places) = self.entries.top(bucket) {
+            all.extend(places.map(|place| self.entries.at(place)));
+            self.entries.drop_top(&mut bucket);
+        }
+        all.iter().for_each(|entry| self.nodes[entry.slot()].place = IN_BOTTOM);
+        if is_counted {
+            sort_by_counting(&self.fresh, bits, &mut self.bottom);
+            self.fresh.clear();
+        } else {
+            self.bottom.sort_unstable_by_key(|entry| Reverse(*entry));
+        }
+    }
+}
+
+/// Moves the last of a line past those that leave before it; how many they were.
+#[inline(always)]
+fn sink(line: &mut [Entry], last: Entry, is_before: impl Fn(Entry) -> bool) -> usize {
+    let Some((mut hole, others)) = line.split_last_mut() else { return 0 };
+    let mut passed = 0_usize;
+    for other in others.iter_mut().rev().take_while(|other| is_before(**other)) {
+        *hole = *other;
+        hole = other;
+        passed = passed.wrapping_add(1);
+    }
+    *hole = last;
+    passed
+}
+
+/// The latest first. Comparisons are branches that no processor foresees: the leading ones of the
+/// `bits` in which times differ say where an entry belongs, and few are left to be compared.
+fn sort_by_counting(entries: &[Entry], bits: u32, sorted: &mut Vec<Entry>) {
+    let leading = (entries.len().ilog2() + 2).min(BOTTOM_MAX.ilog2()).min(bits);
+    let (shift, mask) = (bits - leading, (1 << leading) - 1);
+    let bin = |entry: &Entry| (!entry.time >> shift) as usize & mask & (BOTTOM_MAX - 1);
+    let mut starts = [0_u16; BOTTOM_MAX];
+    entries.iter().for_each(|entry| starts[bin(entry)] += 1);
+    let mut before = 0_u16;
+    for start in &mut starts[..=mask] {
+        before = before.wrapping_add(std::mem::replace(start, before));
+    }
+    sorted.extend_from_slice(entries);
+    let sorted = &mut sorted[..];
+    for entry in entries {
+        let start = &mut starts[bin(entry)];
+        sorted[usize::from(*start)] = *entry;
+        *start += 1;
+    }
+    for at in 1..sorted.len() {
+        let entry = sorted[at];
+        let may_pass = sorted[at - 1].time <= entry.time;
+        if may_pass && FEW < sink(&mut sorted[..=at], entry, |other| other < entry) {
+            return sorted.sort_unstable_by_key(|entry| Reverse(*entry)); // a crowd in one bin
         }
     }
 }

@@ -73,6 +73,9 @@ impl Flows {
             used += u128::from(flow.rate) * flow.cost(wire);
             sharing += 1;
         }
+        if sharing == 1 {
+            return alone;
+        }
         let share = WHOLE.saturating_sub(used).max(WHOLE / sharing);
         let ns = u128::from(alone.as_nanos()) * WHOLE / share;
         SimDuration::from_nanos(u64::try_from(ns).unwrap_or(u64::MAX))

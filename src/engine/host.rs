@@ -72,7 +72,11 @@ impl Default for Pace {
 
 impl Pace {
     /// How long work of `span` takes that begins at `from`.
+    #[inline]
     pub(super) fn stretch(self, from: SimTime, span: SimDuration) -> SimDuration {
+        if self.times == 1 {
+            return span;
+        }
         let slow = if from < self.until { self.until.since(from) } else { SimDuration::ZERO };
         let all = span.times(self.times.into());
         if all <= slow { all } else { slow + (span - slow.scaled(1, self.times.into())) }

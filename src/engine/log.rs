@@ -41,7 +41,8 @@ impl<R: Clone> Log<R> {
     pub fn push(&mut self, record: R) {
         self.tail.push(record);
         if self.tail.len() == CHUNK {
-            self.chunks.push(Arc::new(std::mem::take(&mut self.tail)));
+            let full = std::mem::replace(&mut self.tail, Vec::with_capacity(CHUNK));
+            self.chunks.push(Arc::new(full));
         }
     }
 

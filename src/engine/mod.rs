@@ -14,6 +14,7 @@ mod death;
 pub mod dice;
 pub mod digest;
 pub mod disk;
+mod dispatch;
 pub mod distributions;
 mod event;
 pub mod event_list;

@@ -97,8 +97,14 @@ impl ResourceState {
 impl World {
     /// What the step asked for and nobody held is granted within the same event, unless something
     /// else comes before.
-    #[inline]
+    #[inline(always)]
     pub(super) fn grant(&mut self) {
+        if !self.core.granted.is_empty() {
+            self.grant_all();
+        }
+    }
+
+    fn grant_all(&mut self) {
         let mut left = GRANTS_AT_ONCE_MAX;
         while let Some((process, _, tag)) = self.core.granted.front().copied() {
             if left == 0 || self.core.parks(process) || self.core.is_interrupted() {

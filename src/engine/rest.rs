@@ -33,22 +33,17 @@ impl Core {
     /// What is a habit goes to rest instead; what happens to those who take part in something that
     /// rests brings it back, and that may be due before it.
     fn stir(&mut self, until: SimTime) {
-        while let Some(Due { handle, at, event, .. }) = self.list.first() {
-            if until < at {
+        while self.list.peek().is_some_and(|at| at <= until)
+            && let Some(Due { handle, at, event, .. }) = self.list.first()
+        {
+            if matches!(event, Event::Round { .. } | Event::Ping { .. } | Event::Quiet { .. }) {
+                if self.stir_habit(*event, handle, at) {
+                    continue;
+                }
                 return;
             }
-            if self.waits(&event, (handle, at)) {
-                self.list.set_aside(handle);
-                continue;
-            }
-            if let Event::Round { process, .. } = event {
-                return self.end_watches(process, at);
-            }
-            if matches!(event, Event::Ping { wanted: true, .. }) && self.wake_pings(at) {
-                continue;
-            }
-            let process = self.happens_to(&event);
-            if process.is_some_and(|one| self.is_apart(one)) || self.is_quiet(&event) {
+            let process = self.happens_to(event);
+            if process.is_some_and(|one| self.is_apart(one)) || self.is_quiet(event) {
                 return;
             }
             // An agent may kill its neighbours.
@@ -61,6 +56,19 @@ impl Core {
             }
             return;
         }
+    }
+
+    /// The timer of something that may rest is next. `true`: now another event may be.
+    #[inline(never)]
+    fn stir_habit(&mut self, event: Event, handle: Handle, at: SimTime) -> bool {
+        if self.waits(&event, (handle, at)) {
+            self.list.set_aside(handle);
+            return true;
+        }
+        if let Event::Round { process, .. } = event {
+            self.end_watches(process, at);
+        }
+        matches!(event, Event::Ping { wanted: true, .. }) && self.wake_pings(at)
     }
 
     /// A path of causes needs every event, a death in the middle of a step and who lies in wait for
@@ -93,15 +101,13 @@ impl Core {
             let message = Slot { interface: self.interface_at(end), index: segment.index };
             return segment.kind == Kind::Data && self.slabs.is_quiet(message);
         }
-        if let Event::Disk { operation } = *event {
-            return self.only_looks(operation);
-        }
-        matches!(event, Event::Ping { .. } | Event::Quiet { .. })
+        matches!(*event, Event::Disk { operation } if self.only_looks(operation))
     }
 
     /// Ends the rests that a process takes part in, or all. `true`: there was one.
+    #[inline(always)]
     fn wake(&mut self, process: Option<ProcessId>, at: SimTime) -> bool {
-        let rounds = self.wake_rounds(process, at);
+        let rounds = self.rounds.any_rests() && self.wake_rounds(process, at);
         self.pinging.is_disturbed_by(process) && self.wake_pings(at) || rounds
     }
 

@@ -9,31 +9,47 @@ use std::any::{Any, TypeId};
 use super::id::InterfaceId;
 use super::process::{Interface, Slot, Turn};
 
+#[derive(Clone)]
+enum Entry<M> {
+    Holds(M),
+    /// With the free one that is used after it.
+    Free(u32),
+}
+
 struct Slab<I: Interface> {
-    entries: Vec<Option<I::Message>>,
-    free: Vec<u32>,
+    entries: Vec<Entry<I::Message>>,
+    /// The entry that is used next; behind the last one, if none is free.
+    free: u32,
 }
 
 impl<I: Interface> Slab<I> {
-    #[inline]
+    #[inline(always)]
     fn put(&mut self, message: I::Message) -> u32 {
-        if let Some(index) = self.free.pop() {
-            self.entries[index as usize] = Some(message);
-            return index;
+        let index = self.free;
+        if self.entries.len() == index as usize {
+            std::hint::cold_path();
+            self.entries.push(Entry::Free(index + 1));
         }
-        self.entries.push(Some(message));
-        u32::try_from(self.entries.len() - 1).expect("messages at rest are limited by events")
+        let entry = &mut self.entries[index as usize];
+        let Entry::Free(next) = *entry else { unreachable!("it was free") };
+        (*entry, self.free) = (Entry::Holds(message), next);
+        index
     }
 
-    #[inline]
+    #[inline(always)]
     fn take(&mut self, index: u32) -> I::Message {
-        let message = self.entries[index as usize].take().expect("a message is taken once");
-        self.free.push(index);
-        message
+        let free = Entry::Free(std::mem::replace(&mut self.free, index));
+        match std::mem::replace(&mut self.entries[index as usize], free) {
+            Entry::Holds(message) => message,
+            Entry::Free(_) => panic!("a message is taken once"),
+        }
     }
 
     fn peek(&self, index: u32) -> &I::Message {
-        self.entries[index as usize].as_ref().expect("the message has not been taken")
+        match &self.entries[index as usize] {
+            Entry::Holds(message) => message,
+            Entry::Free(_) => panic!("the message has been taken"),
+        }
     }
 }
 
@@ -44,15 +60,16 @@ trait AnySlab: Any + Send {
     fn bytes(&self, index: u32) -> u32;
     fn is_quiet(&self, index: u32) -> bool;
     fn turn(&self, index: u32) -> Option<Turn>;
-    fn holds(&self, index: u32) -> bool;
 }
 
 impl<I: Interface> AnySlab for Slab<I> {
     fn clone_box(&self) -> Box<dyn AnySlab> {
-        Box::new(Slab::<I> { entries: self.entries.clone(), free: self.free.clone() })
+        Box::new(Slab::<I> { entries: self.entries.clone(), free: self.free })
     }
     fn discard(&mut self, index: u32) {
-        drop(self.take(index));
+        if let Entry::Holds(_) = self.entries[index as usize] {
+            drop(self.take(index));
+        }
     }
     fn kind(&self, index: u32) -> &'static str {
         I::kind(self.peek(index))
@@ -66,9 +83,11 @@ impl<I: Interface> AnySlab for Slab<I> {
     fn turn(&self, index: u32) -> Option<Turn> {
         I::turn(self.peek(index))
     }
-    fn holds(&self, index: u32) -> bool {
-        self.entries[index as usize].is_some()
-    }
+}
+
+#[cold]
+fn mistaken(spoken: &str, expected: &str) -> ! {
+    panic!("the connection speaks {spoken}, not {expected}")
 }
 
 /// The slabs of all interfaces that have been spoken.
@@ -93,18 +112,10 @@ impl Slabs {
         let known = self.types.iter().position(|(id, _)| *id == wanted);
         let index = known.unwrap_or_else(|| {
             self.types.push((wanted, I::NAME));
-            self.slabs.push(Box::new(Slab::<I> { entries: Vec::new(), free: Vec::new() }));
+            self.slabs.push(Box::new(Slab::<I> { entries: Vec::new(), free: 0 }));
             self.types.len() - 1
         });
         InterfaceId(u16::try_from(index).expect("interfaces are few"))
-    }
-
-    /// The same, where it is probably this one.
-    #[inline]
-    pub(super) fn interface_like<I: Interface>(&mut self, guess: InterfaceId) -> InterfaceId {
-        let known = self.types.get(guess.index());
-        let right = known.is_some_and(|(id, _)| *id == TypeId::of::<I>());
-        if right { guess } else { self.interface::<I>() }
     }
 
     /// The names of all.
@@ -117,9 +128,22 @@ impl Slabs {
         self.types[interface.index()].1
     }
 
-    #[inline]
-    pub(super) fn put<I: Interface>(&mut self, at: InterfaceId, message: I::Message) -> u32 {
-        self.typed::<I>(at).put(message)
+    /// Keeps a message, whose interface is probably this one.
+    #[inline(always)]
+    pub(super) fn put<I: Interface>(&mut self, guess: InterfaceId, message: I::Message) -> Slot {
+        let slab = self.slabs.get_mut(guess.index()).map(|slab| &mut **slab as &mut dyn Any);
+        match slab.and_then(<dyn Any>::downcast_mut::<Slab<I>>) {
+            Some(slab) => Slot { interface: guess, index: slab.put(message) },
+            None => self.put_anywhere::<I>(message),
+        }
+    }
+
+    /// The same without a guess.
+    #[cold]
+    #[inline(never)]
+    pub(super) fn put_anywhere<I: Interface>(&mut self, message: I::Message) -> Slot {
+        let interface = self.interface::<I>();
+        Slot { interface, index: self.typed::<I>(interface).put(message) }
     }
 
     #[inline]
@@ -133,11 +157,8 @@ impl Slabs {
 
     #[inline]
     fn typed<I: Interface>(&mut self, at: InterfaceId) -> &mut Slab<I> {
-        let Slabs { types, slabs } = self;
-        let slab: &mut dyn Any = &mut *slabs[at.index()];
-        slab.downcast_mut::<Slab<I>>().unwrap_or_else(|| {
-            panic!("the connection speaks {}, not {}", types[at.index()].1, I::NAME)
-        })
+        let slab: &mut dyn Any = &mut *self.slabs[at.index()];
+        slab.downcast_mut().unwrap_or_else(|| mistaken(self.types[at.index()].1, I::NAME))
     }
 
     pub(super) fn is_quiet(&self, slot: Slot) -> bool {
@@ -146,10 +167,7 @@ impl Slabs {
 
     /// Drops a message unless it has been taken.
     pub(super) fn discard(&mut self, slot: Slot) {
-        let slab = &mut self.slabs[slot.interface.index()];
-        if slab.holds(slot.index) {
-            slab.discard(slot.index);
-        }
+        self.slabs[slot.interface.index()].discard(slot.index);
     }
 
     pub(super) fn kind(&self, slot: Slot) -> &'static str {

@@ -1,6 +1,6 @@
 //! Tcp: connections as an operating system shows them.
 //!
-//! Here: connect with SYN retries, ordered delivery, FIN, RST, accept backlog, buffers.
+//! Here: connect with SYN retries, FIN, RST, accept backlog, buffers.
 //! Never here: a time-out of a library, a message's meaning; what waits for a path (`retransmit`).
 //! Modelled on: Linux TCP: `tcp_syn_retries` 6, one RTO of 0.2 s for a lost segment.
 #![expect(clippy::cast_possible_truncation, reason = "slots are u32 by CONNECTIONS_MAX")]
@@ -12,18 +12,19 @@ pub(super) mod ipvs;
 pub(super) mod name;
 mod neighbour;
 mod retransmit;
+mod segments;
 
 use std::collections::VecDeque;
 
 pub(super) use connection::Connection;
 use connection::Stream;
 pub(super) use neighbour::Neighbour;
+pub(super) use segments::read_at_once;
 
 use super::core::{Core, Listener, Parked};
 use super::dice::{Noise, Purpose};
-use super::event::{Event, Kind, Segment};
+use super::event::{Event, Kind};
 use super::id::{EventId, HostId, InterfaceId, ProcessId};
-use super::intercept::Mishap;
 use super::limits::{CONNECTIONS_MAX, SOCKET_BUFFER_BYTES_MAX};
 use super::process::{Conn, ConnEvent, Input, Port, Slot};
 use super::time::{SimDuration, SimTime};
@@ -237,127 +238,6 @@ impl Core {
         }
     }
 
-    /// Puts a piece of the stream of `from` on its way.
-    #[inline]
-    fn transmit(&mut self, end: (usize, usize), kind: Kind, index: u32, gate: EventId) {
-        let (slot, from) = end;
-        let connection = &mut self.conns[slot];
-        let stream = &mut connection.streams[from];
-        let link = self.net.link(stream.link);
-        let latency = stream.latency(link);
-        let gate = gate.0 as u32; // EVENTS_PER_RUN_MAX fits
-        let segment = Segment { gate, index, sequence: stream.sent, kind };
-        let clear = self.net.disturbances == 0 && stream.waiting.is_none();
-        if !clear || !(connection.established || kind != Kind::Data) {
-            return self.transmit_through(end, segment, latency);
-        }
-        let queues = link.bandwidth_bytes_s != 0;
-        let left = if queues { self.departure(end, &segment) } else { self.now };
-        let at = self.conns[slot].depart(from, left + latency);
-        self.schedule(at, Event::Segment { end: end_of(slot, other(from)), segment });
-    }
-
-    /// The same, past what may be in its way.
-    fn transmit_through(&mut self, end: (usize, usize), segment: Segment, latency: SimDuration) {
-        let (slot, from) = end;
-        let Connection { streams, established, .. } = &self.conns[slot];
-        let early = segment.kind == Kind::Data && !established;
-        let stalls = early || streams[from].stray || streams[from].is_stalled();
-        if stalls || !self.carries(slot, from) {
-            return self.stall(slot, from, segment);
-        }
-        let at = self.departure(end, &segment) + latency + self.hindrance(end, segment);
-        let at = self.conns[slot].depart(from, at);
-        self.schedule(at, Event::Segment { end: end_of(slot, other(from)), segment });
-    }
-
-    /// When a segment has left its host: messages queue for the wire.
-    fn departure(&mut self, end: (usize, usize), segment: &Segment) -> SimTime {
-        let (slot, from) = end;
-        let Connection { interface, streams, .. } = &self.conns[slot];
-        let link = streams[from].link;
-        let is_limited = self.net.link(link).bandwidth_bytes_s != 0;
-        let is_free = !is_limited && self.net.impaired.is_empty();
-        if segment.kind != Kind::Data || is_free {
-            return self.now;
-        }
-        let message = Slot { interface: *interface, index: segment.index };
-        let bytes = u64::from(self.slabs.bytes(message)) * self.copies(end, segment);
-        let path = self.path_of(slot, from);
-        let on_wire = if is_limited { self.serialize(link, path, bytes) } else { self.now };
-        self.squeeze(path, bytes, on_wire)
-    }
-
-    /// A segment reaches the kernel at `end`, unless the path was cut under it.
-    /// Returns to whom it goes, as what, and from whom.
-    #[inline]
-    pub(super) fn on_segment(
-        &mut self,
-        end: u32,
-        segment: Segment,
-    ) -> Option<(ProcessId, Input, u32)> {
-        let (slot, side) = split(end);
-        self.conns[slot].pending -= 1;
-        let connection = &self.conns[slot];
-        let Connection { processes, streams, generation, interface, .. } = connection;
-        let (process, peer) = (processes[side], processes[other(side)]);
-        let stream = &streams[other(side)];
-        if stream.stray || stream.is_stalled() || !self.carries(slot, other(side)) {
-            self.stall(slot, other(side), segment);
-            return None;
-        }
-        let conn = Conn { end, generation: *generation };
-        let event = if segment.kind == Kind::Data && connection.open[side] {
-            ConnEvent::Message(Slot { interface: *interface, index: segment.index })
-        } else {
-            self.on_rare_segment((slot, side), segment)?
-        };
-        Some((process, Input::Connection(conn, event), peer.0))
-    }
-
-    /// A segment that is no message, or that nobody will read.
-    #[cold]
-    fn on_rare_segment(
-        &mut self,
-        (slot, side): (usize, usize),
-        segment: Segment,
-    ) -> Option<ConnEvent> {
-        let Connection { open, processes, interface, port, .. } = self.conns[slot];
-        if !open[side] {
-            if segment.kind == Kind::Data {
-                self.slabs.discard(Slot { interface, index: segment.index });
-            }
-            let answers = matches!(segment.kind, Kind::Data | Kind::Connected);
-            if answers && open[other(side)] {
-                self.transmit((slot, side), Kind::Reset, u32::MAX, EventId(0));
-            }
-            self.free_if_done(slot);
-            return None;
-        }
-        if segment.kind == Kind::Accepted && self.listener(processes[side], port).is_none() {
-            // The port was closed meanwhile: nobody will accept what waits behind it.
-            self.conns[slot].open[side] = false;
-            self.transmit((slot, side), Kind::Reset, u32::MAX, EventId(0));
-            return None;
-        }
-        let event = match segment.kind {
-            Kind::Data => ConnEvent::Message(Slot { interface, index: segment.index }),
-            Kind::Connected => ConnEvent::Connected,
-            Kind::Accepted => ConnEvent::Accepted { port, from: processes[other(side)] },
-            Kind::Fin => ConnEvent::Closed,
-            Kind::Reset => ConnEvent::Reset,
-            Kind::Refused => ConnEvent::Refused,
-        };
-        if matches!(segment.kind, Kind::Fin | Kind::Reset | Kind::Refused) {
-            self.conns[slot].open[side] = false;
-            self.drop_stalled(slot, side);
-        } else if segment.kind == Kind::Connected {
-            self.flush_early(slot);
-        }
-        self.free_if_done(slot);
-        Some(event)
-    }
-
     /// The ends of all connections between some processes.
     pub(super) fn ends_among(&self, processes: &[ProcessId]) -> Vec<Conn> {
         let mut found = Vec::new();
@@ -430,58 +310,6 @@ impl Core {
     pub(super) fn read_late(&mut self, conn: Conn, message: Slot) {
         if self.conns[conn.slot()].generation == conn.generation {
             self.unbuffer(conn.slot(), other(conn.side()), message.index);
-        }
-    }
-
-    #[inline]
-    pub(super) fn send(&mut self, conn: Conn, message: Slot, gate: EventId) {
-        let (slot, side) = (conn.slot(), conn.side());
-        let live = self
-            .conns
-            .get(slot)
-            .filter(|connection| connection.generation == conn.generation && connection.open[side]);
-        let Some(connection) = live else { return self.slabs.discard(message) };
-        assert!(connection.interface == message.interface, "a connection speaks one interface");
-        let watched = self.census.is_some() || self.letters.is_some();
-        if watched || !self.interceptions.is_empty() {
-            let pair = (connection.processes[side], connection.processes[other(side)]);
-            self.register(conn, pair, message);
-            let (what, tell) = ((message, &self.slabs), (self.now, &mut self.hits));
-            if let Some(mishap) = self.interceptions.catch((conn, pair), what, tell) {
-                return self.meet_with(mishap, conn, (message, gate));
-            }
-        }
-        let gate = if self.names.lead_nobody() { gate } else { gate.max(self.led_by(slot)) };
-        self.transmit((slot, side), Kind::Data, message.index, gate);
-    }
-
-    /// A message that somebody lay in wait for.
-    fn meet_with(&mut self, mishap: Mishap, conn: Conn, (message, gate): (Slot, EventId)) {
-        let (slot, side) = (conn.slot(), conn.side());
-        match mishap {
-            Mishap::Late(by) => {
-                let stream = &mut self.conns[slot].streams[side];
-                stream.last_arrival = stream.last_arrival.max(self.now + by);
-                self.transmit((slot, side), Kind::Data, message.index, gate);
-            }
-            Mishap::Reset => {
-                self.slabs.discard(message);
-                for from in [side, other(side)] {
-                    self.transmit((slot, from), Kind::Reset, u32::MAX, EventId(0));
-                }
-            }
-        }
-    }
-
-    /// Somebody counts messages, or keeps them.
-    #[cold]
-    fn register(&mut self, conn: Conn, pair: (ProcessId, ProcessId), message: Slot) {
-        if let Some(census) = &mut self.census {
-            let (kind, bytes) = (self.slabs.kind(message), self.slabs.bytes(message));
-            census.count(conn, pair, (message.interface, kind), bytes);
-        }
-        if self.letters.is_some() {
-            self.keep_letter(pair, message);
         }
     }
 

@@ -111,8 +111,12 @@ impl SimDuration {
         SimDuration { ns: self.ns.saturating_mul(n) }
     }
     /// This span times `numerator / denominator`, rounded down, without overflow.
+    #[inline]
     pub fn scaled(self, numerator: u64, denominator: u64) -> SimDuration {
         assert!(0 < denominator);
+        if let Some(product) = self.ns.checked_mul(numerator) {
+            return SimDuration { ns: product / denominator };
+        }
         let ns = u128::from(self.ns) * u128::from(numerator) / u128::from(denominator);
         SimDuration { ns: u64::try_from(ns).unwrap_or(u64::MAX) }
     }

@@ -5,6 +5,7 @@
 //! Modelled on: turmoil-fs's pending and durable writes; POSIX fsync and rename.
 
 use std::any::Any;
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use super::dice::{Words, below};
@@ -16,8 +17,29 @@ use super::time::{SimDuration, SimTime};
 const WRITE_BACK: SimDuration = SimDuration::from_secs(35);
 
 /// Kind and number: `("edits_inprogress", 1001)`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FileName(pub &'static str, pub u64);
+
+/// By kind, then by number. Each write looks its file up, and two kinds are one constant or differ
+/// early: a call of `memcmp` costs more than they do.
+impl Ord for FileName {
+    #[inline]
+    fn cmp(&self, other: &FileName) -> Ordering {
+        let kinds = if std::ptr::eq(self.0, other.0) {
+            Ordering::Equal
+        } else {
+            let firsts = self.0.as_bytes().first().cmp(&other.0.as_bytes().first());
+            firsts.then_with(|| self.0.cmp(other.0))
+        };
+        kinds.then(self.1.cmp(&other.1))
+    }
+}
+
+impl PartialOrd for FileName {
+    fn partial_cmp(&self, other: &FileName) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
 
 /// What a file holds.
 pub trait Record: Clone + Send + Sync + 'static {

@@ -165,7 +165,7 @@ impl Measures {
 
     /// One more entry of the history, in order of time, and what it says.
     pub fn observe(&mut self, entry: &Stamped, fact: &Fact) {
-        if self.since <= entry.at {
+        if !self.early.is_empty() && self.since <= entry.at {
             self.begin();
         }
         if let Fact::Acknowledged { resource, position, .. }

@@ -229,7 +229,8 @@ impl Session {
             let look_at = SimTime::START + SimDuration::from_secs(second);
             let planned = self.injuries.next_due().unwrap_or(SimTime::NEVER);
             let stop = until.min(look_at).min(planned);
-            while self.world.step_by(stop) {
+            let step = if self.asks_each_event { World::step_by } else { World::step_to_news };
+            while step(&mut self.world, stop) {
                 if self.world.has_news() || self.asks_each_event {
                     self.absorb();
                     if done(self) {
@@ -323,7 +324,7 @@ impl Session {
     /// Tells all who watch what was noted; whether there was anything.
     fn hear(&mut self) -> bool {
         let mut notes = std::mem::take(&mut self.heard);
-        notes.extend(self.world.drain_notes());
+        self.world.swap_notes(&mut notes);
         for entry in &notes {
             self.on_note(entry);
         }

@@ -138,7 +138,7 @@ impl Search<'_> {
     /// Takes up the steps that a run has taken first.
     fn reach(&self, reached: &mut Palette, behaviour: &Behaviour) {
         for step in &self.palette.steps {
-            if !reached.steps.contains(step) && behaviour.has_step(step) {
+            if behaviour.has_step(step) && !reached.steps.contains(step) {
                 reached.steps.push(step.clone());
                 if let Trigger::Mark { mark, .. } = step {
                     reached.crash_points.push(mark.clone());

@@ -31,6 +31,10 @@ impl<T> Waiting<T> {
     /// Takes the thing of that number. `None`: it has left.
     pub fn take(&mut self, number: u64) -> Option<T> {
         let place = usize::try_from(number.checked_sub(self.gone + 1)?).ok()?;
+        if place == 0 && self.things.len() == 1 {
+            self.gone += 1;
+            return self.things.pop_back()?; // as a rule nothing else waits
+        }
         let thing = self.things.get_mut(place)?.take();
         while let Some(None) = self.things.front() {
             self.things.pop_front();

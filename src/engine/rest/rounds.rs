@@ -54,6 +54,8 @@ impl Round {
 #[derive(Clone, Default)]
 pub(in crate::engine) struct Rounds {
     all: Vec<Round>,
+    /// How many of them rest, at most: each event asks.
+    resting: usize,
     /// In which each process takes part.
     of_process: Vec<Vec<u32>>,
     /// Timers that look whether rounds of a process go on, set aside while there are none.
@@ -67,6 +69,10 @@ impl Rounds {
 
     pub(super) const fn is_empty(&self) -> bool {
         self.all.is_empty()
+    }
+
+    pub(super) const fn any_rests(&self) -> bool {
+        self.resting != 0
     }
 
     /// Whether a process takes part in none.
@@ -103,6 +109,7 @@ impl Rounds {
     }
 
     /// An event of a process; what is made up for late belongs to no present round.
+    #[inline]
     pub(super) fn count(&mut self, process: ProcessId, at: SimTime) {
         for number in &self.of_process[process.index()] {
             let Round { began, events, .. } = &mut self.all[*number as usize];
@@ -173,6 +180,7 @@ impl Core {
         let awake = stopped || now <= round.awake_until;
         let rests = alike && may_rest && !awake && self.knows(number, period);
         self.rounds.all[number as usize].rests_since = rests.then_some(now);
+        self.rounds.resting += usize::from(rests);
         rests
     }
 
@@ -206,6 +214,7 @@ impl Core {
     /// its beginning.
     fn end_rest(&mut self, number: usize, at: SimTime) {
         let round = &mut self.rounds.all[number];
+        self.rounds.resting -= 1;
         let rest = round.rests_since.take().zip(round.habit);
         let (due, (period, _)) = rest.expect("only a habit rests");
         let (period, rested) = (period.as_nanos(), at.since(due).as_nanos());
@@ -226,7 +235,8 @@ impl Core {
     /// A process ended, and its timers with it. Its peers' rounds are awake: its end is an event.
     pub(in crate::engine) fn forget_rounds(&mut self, process: ProcessId) {
         for round in self.rounds.all.iter_mut().filter(|round| round.owner == process) {
-            (round.rests_since, round.began, round.habit) = (None, None, None);
+            self.rounds.resting -= usize::from(round.rests_since.take().is_some());
+            (round.began, round.habit) = (None, None);
         }
     }
 }

@@ -54,13 +54,17 @@ impl Stream {
     }
 
     /// Numbers a message, and draws how long it takes.
-    #[inline]
+    #[inline(always)]
     pub(super) fn latency(&mut self, link: &LinkOptions) -> SimDuration {
         let latency = link.latency.of(self.next);
         self.skip(1);
-        let word = || self.noise.at(u64::from(self.sent)).second();
-        let lost = !link.loss.is_zero() && link.loss.hits(word());
-        latency + if lost { RTO_MIN } else { SimDuration::ZERO }
+        if !link.loss.is_zero() && self.loses_last(link) { latency + RTO_MIN } else { latency }
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn loses_last(&self, link: &LinkOptions) -> bool {
+        link.loss.hits(self.noise.at(u64::from(self.sent)).second())
     }
 
     /// Numbers so many messages that are not sent.

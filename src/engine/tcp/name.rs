@@ -25,8 +25,8 @@ struct Record {
 pub(in crate::engine) struct Names {
     records: BTreeMap<ProcessId, Record>,
     copies: BTreeMap<(HostId, ProcessId), (Record, SimTime)>,
-    /// Connects that a record has led, by slot and generation.
-    led: Vec<(usize, u32, EventId)>,
+    /// Connects that a record has led, by slot: its generation, and what made it so.
+    led: Vec<(u32, EventId)>,
 }
 
 impl Names {
@@ -57,18 +57,17 @@ impl Core {
 
     pub(super) fn was_led(&mut self, slot: usize, since: EventId) {
         if since != EventId(0) {
-            let conns = &self.conns;
-            self.names.led.retain(|(led, generation, _)| conns[*led].generation == *generation);
-            self.names.led.push((slot, conns[slot].generation, since));
+            let led = &mut self.names.led;
+            led.resize(led.len().max(slot + 1), (0, EventId(0)));
+            led[slot] = (self.conns[slot].generation, since);
         }
     }
 
     /// What a connection owes its way to; 0: nothing but its server.
     pub(super) fn led_by(&self, slot: usize) -> EventId {
         let generation = self.conns[slot].generation;
-        let mut led = self.names.led.iter();
-        let found = led.find(|(led, of, _)| (*led, *of) == (slot, generation));
-        found.map_or(EventId(0), |(_, _, since)| *since)
+        let found = self.names.led.get(slot).filter(|(of, _)| *of == generation);
+        found.map_or(EventId(0), |(_, since)| *since)
     }
 }
 

@@ -32,7 +32,10 @@ impl<T: Copy> Positions<T> {
         if chunk < self.forgotten_below {
             return Err(Forgotten);
         }
-        let entries = self.chunks.entry(chunk).or_insert_with(|| Arc::new([None; CHUNK]));
+        let entries = match self.chunks.last_entry() {
+            Some(last) if *last.key() == chunk => last.into_mut(), // nearly always
+            Some(_) | None => self.chunks.entry(chunk).or_insert_with(|| Arc::new([None; CHUNK])),
+        };
         if let Some(there) = entries[place] {
             return Ok(there);
         }

@@ -1,0 +1,233 @@
+//! Segments: the way of one from its sender to the other end.
+//!
+//! Here: when it leaves and arrives, and what it is to whoever reads it.
+//! Never here: how connections begin and end (`tcp`), what waits for a path (`retransmit`).
+//! Modelled on: Linux TCP: ordered delivery, a reset for what nobody will read.
+
+use super::{Connection, end_of, other, split};
+use crate::engine::core::Core;
+use crate::engine::event::{Event, Kind, Segment};
+use crate::engine::id::{EventId, ProcessId};
+use crate::engine::intercept::Mishap;
+use crate::engine::process::{Conn, ConnEvent, Input, Slot};
+use crate::engine::time::{SimDuration, SimTime};
+
+/// [`Core::on_segment`] for a message whose path is open, if nothing else is in its way.
+#[inline(always)]
+pub(in crate::engine) fn read_at_once(
+    conns: &mut [Connection],
+    end: u32,
+    index: u32,
+) -> Option<(ProcessId, Input, u32)> {
+    let (slot, side) = split(end);
+    let connection = &mut conns[slot];
+    let stream = &connection.streams[other(side)];
+    if stream.stray || stream.waiting.is_some() || !connection.open[side] {
+        return None;
+    }
+    connection.pending -= 1;
+    let Connection { ref processes, generation, interface, .. } = *connection;
+    let message = ConnEvent::Message(Slot { interface, index });
+    let input = Input::Connection(Conn { end, generation }, message);
+    Some((processes[side], input, processes[other(side)].0))
+}
+
+impl Core {
+    #[inline(never)]
+    pub(in crate::engine) fn send(&mut self, conn: Conn, message: Slot, gate: EventId) {
+        let (slot, side) = (conn.slot(), conn.side());
+        let live = self
+            .conns
+            .get(slot)
+            .filter(|connection| connection.generation == conn.generation && connection.open[side]);
+        let Some(connection) = live else { return self.slabs.discard(message) };
+        assert!(connection.interface == message.interface, "a connection speaks one interface");
+        let watched = self.census.is_some() || self.letters.is_some();
+        if watched || !self.interceptions.is_empty() || !self.names.lead_nobody() {
+            return self.send_watched(conn, message, gate);
+        }
+        self.transmit_in_place((slot, side), Kind::Data, message.index, gate);
+    }
+
+    /// The same where somebody counts messages or lies in wait for one, or a name has led anybody.
+    #[inline(never)]
+    fn send_watched(&mut self, conn: Conn, message: Slot, gate: EventId) {
+        let (slot, side) = (conn.slot(), conn.side());
+        let pair = (self.process_at(conn.end), self.process_at(conn.peer().end));
+        self.register(conn, pair, message);
+        let (what, tell) = ((message, &self.slabs), (self.now, &mut self.hits));
+        if !self.interceptions.is_empty()
+            && let Some(mishap) = self.interceptions.catch((conn, pair), what, tell)
+        {
+            return self.meet_with(mishap, conn, (message, gate));
+        }
+        let gate = if self.names.lead_nobody() { gate } else { gate.max(self.led_by(slot)) };
+        self.transmit((slot, side), Kind::Data, message.index, gate);
+    }
+
+    /// A message that somebody lay in wait for.
+    fn meet_with(&mut self, mishap: Mishap, conn: Conn, (message, gate): (Slot, EventId)) {
+        let (slot, side) = (conn.slot(), conn.side());
+        match mishap {
+            Mishap::Late(by) => {
+                let stream = &mut self.conns[slot].streams[side];
+                stream.last_arrival = stream.last_arrival.max(self.now + by);
+                self.transmit((slot, side), Kind::Data, message.index, gate);
+            }
+            Mishap::Reset => {
+                self.slabs.discard(message);
+                for from in [side, other(side)] {
+                    self.transmit((slot, from), Kind::Reset, u32::MAX, EventId(0));
+                }
+            }
+        }
+    }
+
+    /// Somebody counts messages, or keeps them.
+    fn register(&mut self, conn: Conn, pair: (ProcessId, ProcessId), message: Slot) {
+        if let Some(census) = &mut self.census {
+            let (kind, bytes) = (self.slabs.kind(message), self.slabs.bytes(message));
+            census.count(conn, pair, (message.interface, kind), bytes);
+        }
+        if self.letters.is_some() {
+            self.keep_letter(pair, message);
+        }
+    }
+
+    /// Puts a piece of the stream of `from` on its way.
+    pub(super) fn transmit(&mut self, end: (usize, usize), kind: Kind, index: u32, gate: EventId) {
+        self.transmit_in_place(end, kind, index, gate);
+    }
+
+    #[inline(always)]
+    fn transmit_in_place(&mut self, end: (usize, usize), kind: Kind, index: u32, gate: EventId) {
+        let (slot, from) = end;
+        let connection = &mut self.conns[slot];
+        let stream = &mut connection.streams[from];
+        let link = self.net.link(stream.link);
+        let latency = stream.latency(link);
+        let gate = gate.0 as u32; // EVENTS_PER_RUN_MAX fits
+        let sequence = stream.sent;
+        let segment = || Segment { gate, index, sequence, kind };
+        let clear = self.net.disturbances == 0 && stream.waiting.is_none();
+        if !clear || !(connection.established || kind != Kind::Data) {
+            return self.transmit_through(end, segment(), latency);
+        }
+        let at = if link.bandwidth_bytes_s == 0 {
+            connection.depart(from, self.now + latency)
+        } else {
+            let left = self.departure(end, &segment());
+            self.conns[slot].depart(from, left + latency)
+        };
+        let end = end_of(slot, other(from));
+        self.schedule_in_place(at, Event::Segment { end, segment: segment() });
+    }
+
+    /// The same, past what may be in its way.
+    #[inline(never)]
+    pub(super) fn transmit_through(
+        &mut self,
+        end: (usize, usize),
+        segment: Segment,
+        latency: SimDuration,
+    ) {
+        let (slot, from) = end;
+        let Connection { streams, established, .. } = &self.conns[slot];
+        let early = segment.kind == Kind::Data && !established;
+        let stalls = early || streams[from].stray || streams[from].is_stalled();
+        if stalls || !self.carries(slot, from) {
+            return self.stall(slot, from, segment);
+        }
+        let at = self.departure(end, &segment) + latency + self.hindrance(end, segment);
+        let at = self.conns[slot].depart(from, at);
+        self.schedule_in_place(at, Event::Segment { end: end_of(slot, other(from)), segment });
+    }
+
+    /// When a segment has left its host: messages queue for the wire.
+    #[inline(never)]
+    fn departure(&mut self, end: (usize, usize), segment: &Segment) -> SimTime {
+        let (slot, from) = end;
+        let Connection { interface, streams, .. } = &self.conns[slot];
+        let link = streams[from].link;
+        let is_limited = self.net.link(link).bandwidth_bytes_s != 0;
+        let is_free = !is_limited && self.net.impaired.is_empty();
+        if segment.kind != Kind::Data || is_free {
+            return self.now;
+        }
+        let message = Slot { interface: *interface, index: segment.index };
+        let bytes = u64::from(self.slabs.bytes(message)) * self.copies(end, segment);
+        let path = self.path_of(slot, from);
+        let on_wire = if is_limited { self.serialize(link, path, bytes) } else { self.now };
+        self.squeeze(path, bytes, on_wire)
+    }
+
+    /// A segment reaches the kernel at `end`, unless the path was cut under it.
+    /// Returns to whom it goes, as what, and from whom.
+    #[inline(always)]
+    pub(in crate::engine) fn on_segment(
+        &mut self,
+        end: u32,
+        segment: Segment,
+    ) -> Option<(ProcessId, Input, u32)> {
+        let (slot, side) = split(end);
+        self.conns[slot].pending -= 1;
+        let connection = &self.conns[slot];
+        let Connection { processes, streams, generation, interface, .. } = connection;
+        let (process, peer) = (processes[side], processes[other(side)]);
+        let stream = &streams[other(side)];
+        if stream.stray || stream.is_stalled() || !self.carries(slot, other(side)) {
+            self.stall(slot, other(side), segment);
+            return None;
+        }
+        let conn = Conn { end, generation: *generation };
+        let event = if segment.kind == Kind::Data && connection.open[side] {
+            ConnEvent::Message(Slot { interface: *interface, index: segment.index })
+        } else {
+            self.on_rare_segment((slot, side), segment)?
+        };
+        Some((process, Input::Connection(conn, event), peer.0))
+    }
+
+    /// A segment that is no message, or that nobody will read.
+    #[cold]
+    fn on_rare_segment(
+        &mut self,
+        (slot, side): (usize, usize),
+        segment: Segment,
+    ) -> Option<ConnEvent> {
+        let Connection { open, processes, interface, port, .. } = self.conns[slot];
+        if !open[side] {
+            if segment.kind == Kind::Data {
+                self.slabs.discard(Slot { interface, index: segment.index });
+            }
+            let answers = matches!(segment.kind, Kind::Data | Kind::Connected);
+            if answers && open[other(side)] {
+                self.transmit((slot, side), Kind::Reset, u32::MAX, EventId(0));
+            }
+            self.free_if_done(slot);
+            return None;
+        }
+        if segment.kind == Kind::Accepted && self.listener(processes[side], port).is_none() {
+            // The port was closed meanwhile: nobody will accept what waits behind it.
+            self.conns[slot].open[side] = false;
+            self.transmit((slot, side), Kind::Reset, u32::MAX, EventId(0));
+            return None;
+        }
+        let event = match segment.kind {
+            Kind::Data => ConnEvent::Message(Slot { interface, index: segment.index }),
+            Kind::Connected => ConnEvent::Connected,
+            Kind::Accepted => ConnEvent::Accepted { port, from: processes[other(side)] },
+            Kind::Fin => ConnEvent::Closed,
+            Kind::Reset => ConnEvent::Reset,
+            Kind::Refused => ConnEvent::Refused,
+        };
+        if matches!(segment.kind, Kind::Fin | Kind::Reset | Kind::Refused) {
+            self.conns[slot].open[side] = false;
+            self.drop_stalled(slot, side);
+        } else if segment.kind == Kind::Connected {
+            self.flush_early(slot);
+        }
+        self.free_if_done(slot);
+        Some(event)
+    }
+}
