@@ -65,6 +65,9 @@ impl<'a> Workbench<'a> {
                 // A minority must not become a majority, which excuses any loss.
                 sets.retain(|set| !set.starts_with("topology.roles."));
             }
+            // Nor may the design become one that fails by itself.
+            let calm = |set: &String| Case { plan: Vec::new(), ..case.with(set.clone()) };
+            sets.retain(|set| case.plan.is_empty() || !breaks(&calm(set)));
             sets
         };
         let moved = |case: &Case| self.moved(case);

@@ -19,6 +19,15 @@ pub struct Case {
     pub plan: Vec<Fault>,
 }
 
+impl Case {
+    /// The same with one more value set, or set anew.
+    pub(super) fn with(&self, set: String) -> Case {
+        let path = set.split('=').next().unwrap_or_default().to_string() + "=";
+        let kept = self.sets.iter().filter(|old| !old.starts_with(&path)).cloned();
+        Case { sets: kept.chain([set]).collect(), plan: self.plan.clone() }
+    }
+}
+
 /// How a case is tried and what could be smaller in it.
 pub struct Trials<'a> {
     /// Whether the property still breaks. A case that cannot be built breaks nothing.
@@ -70,14 +79,8 @@ impl Trials<'_> {
     pub fn shrink(&self, case: Case) -> Result<Shrunk, Panicked> {
         let tried = AtomicU64::new(0);
         let mut case = case;
-        let smaller_design = |case: &Case| {
-            let with = |set: String| {
-                let path = set.split('=').next().unwrap_or_default().to_string() + "=";
-                let kept = case.sets.iter().filter(|old| !old.starts_with(&path)).cloned();
-                Case { sets: kept.chain([set]).collect(), ..case.clone() }
-            };
-            (self.smaller)(case).into_iter().map(with).collect()
-        };
+        let smaller_design =
+            |case: &Case| (self.smaller)(case).into_iter().map(|set| case.with(set)).collect();
         let moved = |case: &Case| {
             let with = |plan| Case { plan, ..case.clone() };
             (self.moved)(case).into_iter().map(with).collect()

@@ -130,6 +130,7 @@ const METASTORE: Files = &[
     file!("architectures/hms/hms-on-kudu.toml"),
     file!("disasters/hms/database-kill.toml"),
     file!("disasters/hms/metastore-cut-from-database.toml"),
+    file!("disasters/hms/metastore-freeze.toml"),
     file!("disasters/hms/metastore-host-power-loss.toml"),
     file!("disasters/hms/metastore-host-silent.toml"),
     file!("disasters/hms/metastore-kill.toml"),

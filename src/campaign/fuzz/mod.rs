@@ -32,6 +32,8 @@ const FUTURES: u64 = 16;
 pub struct Search<'a> {
     /// A warm run of the design under a seed.
     pub warm: &'a (dyn Fn(u64) -> Session + Sync),
+    /// The same without the bugs that are planted: what breaks this too says nothing of them.
+    pub honest: Option<&'a (dyn Fn(u64) -> Session + Sync)>,
     /// Plans to begin with.
     pub known: Vec<Vec<Fault>>,
     /// What its plans are made of.
@@ -42,7 +44,7 @@ pub struct Search<'a> {
     pub runs: u64,
     /// Whether runs that went somewhere new are gone on from.
     pub guided: bool,
-    /// Whether the search ends with the first round that found something.
+    /// Whether the search ends with the first branch that found something.
     pub first: bool,
 }
 
@@ -100,6 +102,8 @@ struct Tried {
     plan: Vec<Fault>,
     zero: SimTime,
     judged: Judged,
+    /// It breaks something without a planted bug as well.
+    is_excused: bool,
 }
 
 impl Search<'_> {
@@ -147,11 +151,21 @@ impl Search<'_> {
         }
     }
 
-    /// A round is finished whoever stops the search: its runs count or they do not.
+    /// Only a finding ends a round early, not whoever stops the search.
     fn round(&self, branches: &[Branch], pool: &Pool<'_>) -> Result<Vec<Tried>, Panicked> {
-        let never = AtomicBool::new(false);
-        let pool = Pool { stop: &never, progress: &|_| {}, ..*pool };
-        let tried = pool.run(branches.len(), |nth| self.explore(&branches[nth]))?;
+        let is_last = |branch: &Vec<Tried>| {
+            self.first
+                && branch.iter().any(|run| !(run.is_excused || run.judged.violations.is_empty()))
+        };
+        let found = AtomicBool::new(false);
+        let pool = Pool { stop: &found, progress: &|_| {}, ..*pool };
+        let mut tried = pool.run(branches.len(), |nth| {
+            let branch = self.explore(&branches[nth]);
+            found.fetch_or(is_last(&branch), Ordering::Relaxed);
+            branch
+        })?;
+        // What other threads had begun behind it does not count.
+        tried.truncate(tried.iter().position(is_last).map_or(tried.len(), |last| last + 1));
         Ok(tried.into_iter().flatten().collect())
     }
 
@@ -187,14 +201,26 @@ impl Search<'_> {
         let run = |future: &Vec<Fault>| {
             let mut run = trunk.clone();
             run.add_faults(future);
-            let plan = branch.plan.iter().chain(future).cloned().collect();
-            Tried { seed: branch.seed, plan, zero, judged: run.judge() }
+            let plan: Vec<Fault> = branch.plan.iter().chain(future).cloned().collect();
+            let judged = run.judge();
+            let is_excused =
+                !judged.violations.is_empty() && self.breaks_honest(branch.seed, &plan);
+            Tried { seed: branch.seed, plan, zero, judged, is_excused }
         };
         branch.futures.iter().map(run).collect()
     }
 
+    fn breaks_honest(&self, seed: u64, plan: &[Fault]) -> bool {
+        self.honest.is_some_and(|warm| {
+            let mut run = warm(seed);
+            run.add_faults(&[looked_after()]);
+            run.add_faults(plan);
+            !run.judge().violations.is_empty()
+        })
+    }
+
     fn learn(tried: Tried, corpus: &mut Corpus, searched: &mut Searched) {
-        let Tried { seed, plan, zero, judged } = tried;
+        let Tried { seed, plan, zero, judged, is_excused } = tried;
         searched.runs += 1;
         searched.events += judged.events;
         searched.given_up += u64::from(judged.given_up);
@@ -206,6 +232,9 @@ impl Search<'_> {
             if matches!(injury.fate, Fate::NeverStruck(_)) {
                 *searched.missed.entry(fault.kind.name()).or_default() += 1;
             }
+        }
+        if is_excused {
+            return;
         }
         let broken: BTreeSet<_> = judged.violations.iter().map(|found| found.property).collect();
         for property in broken {

@@ -99,13 +99,18 @@ impl Design {
         let known = scenario.faults.iter().filter(|fault| !fault.brings_up()).cloned().collect();
         let mut palette = scenario.palette(&self.words);
         palette.messages = self.heard(how.root)?;
-        let warm = |seed| {
-            let session = Session::warm(calm.clone(), self.registry.clone(), seed);
-            session.expect("it was built before")
+        let warm_of = |scenario: Arc<Scenario>| {
+            move |seed| {
+                let session = Session::warm(scenario.clone(), self.registry.clone(), seed);
+                session.expect("it was built before")
+            }
         };
+        let honest = warm_of(Arc::new(Scenario { plants: Vec::new(), ..(*calm).clone() }));
+        let warm = warm_of(calm);
         let Manner { root, runs, guided, first, sweep } = how;
         let search = Search {
             warm: &warm,
+            honest: if self.plants.is_empty() { None } else { Some(&honest) },
             known: vec![known],
             palette: &palette,
             root,

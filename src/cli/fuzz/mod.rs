@@ -85,6 +85,11 @@ pub(super) struct FuzzArgs {
     #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = "Search")]
     score: Vec<String>,
 
+    /// Of `--score`, only the bugs that are taken to be so hard to find: `F0,F1`
+    #[arg(long, value_name = "GRADES", value_delimiter = ',', requires = "score",
+          value_parser = ["F0", "F1", "F2", "F3"], help_heading = "Search")]
+    difficulty: Vec<String>,
+
     /// Under how many roots each plant of `--score` is searched for
     #[arg(long, value_name = "N", default_value_t = 10, help_heading = "Search")]
     roots: u64,
@@ -180,7 +185,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     };
     let pool = Pool { jobs: args.jobs, progress: &progress, stop: &stop };
     if !args.score.is_empty() {
-        let which = (&args.score[..], args.roots);
+        let which = (&args.score[..], &args.difficulty[..], args.roots);
         let table = plants::score(&mut design, which, args.manner(), (&args.out, &pool))?;
         args.output.print(&table);
         return Ok(());

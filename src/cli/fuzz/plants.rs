@@ -18,10 +18,11 @@ use crate::campaign::pool::Pool;
 use crate::report::plants_table::{Hunt, Row, table};
 use crate::scenario::FileReader;
 
-/// Searches for each plant whose name begins with one of these words.
+/// Searches for each plant whose name begins with one of these words, if it has one of these
+/// grades of difficulty or none is asked for.
 pub(super) fn score(
     design: &mut Design,
-    (words, roots): (&[String], u64),
+    (words, grades, roots): (&[String], &[String], u64),
     how: Manner,
     (folder, pool): (&Path, &Pool<'_>),
 ) -> Result<String, Failure> {
@@ -29,13 +30,14 @@ pub(super) fn score(
     let registry = design.registry.clone();
     let plants: Vec<_> = registry.plants().filter(|plant| wanted(plant.name)).collect();
     if plants.is_empty() {
-        let why = format!("--plants {}: no such plant; see hadr list plants", words.join(","));
+        let why = format!("--score {}: no such plant; see hadr list plants", words.join(","));
         return Err(Failure::BadInput(why));
     }
     let file = folder.join("plants.json");
     let mut known = read(&file);
     let mut hunts: BTreeMap<&str, Vec<Hunt>> = BTreeMap::new();
-    for plant in plants {
+    let is_asked = |grade: &str| grades.is_empty() || grades.iter().any(|asked| asked == grade);
+    for plant in plants.into_iter().filter(|plant| is_asked(plant.difficulty.name())) {
         design.plants = vec![plant.name.to_string()];
         let hash = design.calm(&[])?.hash;
         for root in how.root..how.root + roots {
