@@ -36,8 +36,16 @@ fn main() {
             session.expect("a committed scenario")
         };
         let (root, runs, guided, first) = (0, RUNS, true, false);
-        let search =
-            Search { warm: &warm, known: Vec::new(), palette: &palette, root, runs, guided, first };
+        let search = Search {
+            warm: &warm,
+            honest: None,
+            known: Vec::new(),
+            palette: &palette,
+            root,
+            runs,
+            guided,
+            first,
+        };
         let stop = AtomicBool::new(false);
         let pool = Pool { jobs: NonZeroUsize::new(1), progress: &|_| {}, stop: &stop };
         let start = Instant::now();

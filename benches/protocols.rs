@@ -107,7 +107,7 @@ fn main() {
         session.expect("it can be built")
     });
     for (name, seconds) in [
-        ("data/five-thousand", 120),
+        ("data/five-thousand", 480),
         ("metastore/metastore-kill", 60),
         ("impala/statestored-kill", 120),
     ] {

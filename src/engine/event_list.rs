@@ -422,7 +422,7 @@ impl<E: Copy> EventList<E> {
         }
     }
 
-    /// Of a bucket whose times differ in so many bits. Nothing is fresh, so that there is room to sort.
+    /// Of a bucket whose times differ in so many bits. `fresh` is empty, and lends its room.
     fn sort_into_bottom(&mut self, mut bucket: Stack, bits: u32) {
         let is_counted = (FEW..=BOTTOM_MAX).contains(&(bucket.len as usize));
         let all = if is_counted { &mut self.fresh } else { &mut self.bottom };
@@ -517,6 +517,26 @@ mod tests {
         assert_eq!(list.cancel(jn2), None);
         let order: Vec<_> = std::iter::from_fn(|| list.pop()).map(|due| due.event).collect();
         assert_eq!(order, ["jn1", "jn3", "jn4"]);
+    }
+
+    /// Buckets of each size, with times far apart, close together and all the same.
+    #[test]
+    fn a_bucket_of_any_size_leaves_in_order() {
+        for (count, width) in
+            (1..700).flat_map(|count| [1, 50, 1 << 24].map(|width| (count, width)))
+        {
+            let at = |n| (1 << 30) + below(Noise::keyed(count, width).at(n).first(), width);
+            let mut list = EventList::new();
+            for n in 0..count {
+                list.schedule(SimTime::from_nanos(at(n)), EventId(0), n);
+            }
+            let mut sorted: Vec<u64> = (0..count).collect();
+            sorted.sort_by_key(|n| at(*n));
+            assert!(
+                std::iter::from_fn(|| list.pop()).map(|due| due.event).eq(sorted),
+                "{count} in {width}"
+            );
+        }
     }
 
     /// A tree is the brute-force twin: same pushes, pops and cancels, same order.

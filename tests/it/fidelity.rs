@@ -47,6 +47,7 @@ const GROUPS: [&[&str]; 14] = [
         "db-restart-10s",
         "db-restart-45s",
         "db-async-failover",
+        "db-semi-cut-failover",
         "db-semi-degrade",
         "db-semi-failover",
     ],

@@ -51,6 +51,11 @@ impl Design {
     /// With a historic bug, until something is found.
     fn search_planted(&self, plant: &str, jobs: usize, runs: u64) -> Searched {
         let scenario = self.with(&["run.jitter=0s".to_string()]);
+        let unplanted = scenario.clone();
+        let honest = |seed| {
+            let session = Session::warm(unplanted.clone(), self.registry.clone(), seed);
+            session.expect("a committed scenario")
+        };
         let plants = Some(plant.to_string()).filter(|plant| !plant.is_empty());
         let plants = plants.into_iter().collect();
         let scenario = Arc::new(Scenario { plants, ..(*scenario).clone() });
@@ -61,6 +66,7 @@ impl Design {
         };
         let search = Search {
             warm: &warm,
+            honest: if plant.is_empty() { None } else { Some(&honest) },
             known: Vec::new(),
             palette: &palette,
             root: 3,
@@ -75,7 +81,12 @@ impl Design {
 }
 
 /// Bugs that a search under this root finds in seconds: it must go on doing so.
-const FOUND_SOON: [(&str, &[&str]); 2] = [
+const FOUND_SOON: [(&str, &[&str]); 7] = [
+    ("impala", &["IMPALA-12849", "IMPALA-13159"]),
+    ("impala-pairs", &["IMPALA-12556"]),
+    ("impala-patient", &["IMPALA-13134"]),
+    ("hms-compactions", &["HIVE-29186"]),
+    ("impala-warm", &["IMPALA-14227"]),
     ("hdfs-ha-busy", &["HDFS-2634", "HDFS-2693", "HDFS-3891", "HDFS-6089", "HADOOP-10251"]),
     (
         "zookeeper",
@@ -91,6 +102,22 @@ const FOUND_SOON: [(&str, &[&str]); 2] = [
         ],
     ),
 ];
+
+/// A pair of statestoreds fails by itself now and then, and has no journal for this bug to be in.
+#[test]
+fn what_breaks_a_design_without_its_plant_is_not_laid_to_the_plant() {
+    let design = Design::of("impala-pairs");
+    assert!(!design.search(2, 128).found.is_empty());
+    assert_eq!(design.search_planted("HDFS-3845", 2, 128).found, []);
+}
+
+#[test]
+fn a_search_ends_at_the_same_finding_on_any_number_of_threads() {
+    let design = Design::of("zookeeper");
+    let [one, five] = [1, 5].map(|jobs| design.search_planted("ZOOKEEPER-1319", jobs, 512));
+    assert!(!one.found.is_empty() && one.runs < 512);
+    assert_eq!(one, five);
+}
 
 #[test]
 fn planted_bugs_are_found_again() {

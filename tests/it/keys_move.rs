@@ -419,12 +419,22 @@ const WHERE: &[(&str, &[&str])] = &[
         "metadata-cold",
         &[
             "catalog_max_parallel_partial_fetch_rpc",
+            "catalog_topic_mode",
             "catalogd_ha_reset_metadata_on_failover",
             "hadr.catalogd.table-files",
             "hms_event_polling_interval_s",
             "local_catalog_cache_expiration_s",
             "local_catalog_max_fetch_retries",
             "num_metadata_loading_threads",
+        ],
+    ),
+    ("metadata-mixed", &["use_local_catalog"]),
+    (
+        "compactions",
+        &[
+            "hive.compactor.check.interval",
+            "hive.compactor.worker.sleep.time",
+            "hive.compactor.worker.timeout",
         ],
     ),
     ("metadata-warm", &["catalogd_ha_failover_catchup_timeout_s"]),

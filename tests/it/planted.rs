@@ -155,7 +155,7 @@ fn two_statestoreds_that_are_forced_agree() {
 fn each_mistake_of_a_replicated_database_is_seen() {
     let case = Case::load("postgresql/leader-fades", &[]).expect("a committed scenario");
     let mistakes = [
-        ("GITHUB-2012-09", "service/returns-after-heal"),
+        ("GITHUB-2012-09", "role/calm"),
         ("GITHUB-2018-10", "audit/acked-writes-survive"),
         ("MYSQL-99370", "state/converges"),
         ("SEMI-SYNC-TIMEOUT", "audit/acked-writes-survive"),
@@ -187,6 +187,17 @@ fn a_metastore_that_could_not_take_part_in_the_election_does_so_later() {
     assert!(planted.contains("process/rejoins"), "{planted:?}");
 }
 
+/// Both Metastores are restarted while a worker on the host of one is at its job.
+#[test]
+fn a_metastore_that_starts_leaves_compactions_to_those_who_are_at_them() {
+    let faults = r#"fault=[{ kind = "kill", target = "metastore", pick = "all", for = "1s",
+                             on = { note = "compactor/begins" } }]"#;
+    let case = Case::load("../fuzz/hms-compactions", &[faults, "run.stability=30s"])
+        .expect("a committed scenario");
+    let found = violated(&case, "HIVE-29186", 2);
+    assert_eq!(found, [BTreeSet::new(), BTreeSet::from(["service/once"])]);
+}
+
 /// HDFS-1972: one copy of each file is to be left. The old active has most of the others removed
 /// and dies within a second; the new one has not heard of it.
 #[test]
@@ -205,7 +216,8 @@ fn two_active_namenodes_one_after_the_other_leave_a_copy() {
 #[test]
 fn a_namenode_that_has_read_the_last_edits_leaves_safe_mode() {
     let faults = r#"fault=[{ kind = "kill", target = "everything", at = "3s", for = "1ms" }]"#;
-    let case = Case::load("../fuzz/hdfs-data", &[faults]).expect("a committed scenario");
+    let soon = "config.hdfs.dfs.namenode.redundancy.interval.seconds=1"; // copies are removed
+    let case = Case::load("../fuzz/hdfs-data", &[faults, soon]).expect("a committed scenario");
     let [honest, planted] = violated(&case, "HDFS-2753", 4);
     assert_eq!(honest, BTreeSet::new());
     assert!(planted.contains("service/returns-after-heal"), "{planted:?}");

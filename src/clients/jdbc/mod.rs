@@ -47,6 +47,8 @@ pub struct PoolOptions {
     pub size: usize,
     /// `connectionTimeout`: how long somebody waits for a connection.
     pub patience: SimDuration,
+    /// Work of an attempt to connect that fails; the sleep before the next begins behind it.
+    pub attempt_work: SimDuration,
     /// `maxLifetime`: connections are replaced when they are so old, up to a fortieth sooner; zero:
     /// they are not.
     pub lifetime: SimDuration,
@@ -261,7 +263,8 @@ impl Pool {
     fn connect(&mut self, server: usize, backoff: SimDuration, ctx: &mut Ctx<'_>) {
         let Some((process, port)) = self.options.servers.get(server).copied() else {
             self.adder = Adder::Sleeps { backoff };
-            ctx.arm(backoff, self.tag(ADDER, 0));
+            let work = ctx.stretched(self.options.attempt_work);
+            ctx.arm(work + backoff, self.tag(ADDER, 0));
             return;
         };
         let conn = ctx.connect::<MySql>(process, port);

@@ -83,6 +83,7 @@ fn lab_with(
     let options = PoolOptions {
         servers: vec![(database, Port(1))],
         size: 1,
+        attempt_work: SimDuration::ZERO,
         patience: SimDuration::from_secs(30),
         lifetime: SimDuration::from_secs(1_800),
         driver: Driver::read(&url, SimDuration::from_secs(30)).expect("an address"),

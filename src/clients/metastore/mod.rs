@@ -239,7 +239,6 @@ impl MetaStoreClient {
                 ConnEvent::Connected => {
                     ctx.cancel(limit);
                     (self.conn, self.was_open) = (Some(conn), true);
-                    self.order.swap(0, at);
                     self.phase = Phase::Greets { limit: self.ask(HmsRequest::SetUgi, ctx) };
                 }
                 ConnEvent::Refused

@@ -6,6 +6,7 @@
 //! `get_next_notification`, `open_txns`, `lock`, `check_lock`, `heartbeat`, `commit_txn`,
 //! `abort_txn`.
 
+use crate::engine::id::HostId;
 use crate::engine::process::{Interface, Turn};
 use crate::engine::time::SimDuration;
 
@@ -67,6 +68,22 @@ pub enum TxnRequest {
     /// `TxnStore.performTimeOuts`, which a Metastore asks of itself alone: whoever has not been
     /// heard of for so long loses what it has.
     PerformTimeOuts(SimDuration),
+    /// About the queue of compactions.
+    Compaction(CompactionRequest),
+}
+
+/// What is asked about the queue of compactions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CompactionRequest {
+    /// `find_next_compact2`, by a worker on this host.
+    FindNext(HostId),
+    /// `mark_compacted`
+    MarkCompacted(u32),
+    /// A round of the `Initiator`, which a Metastore asks of itself alone; who has been at work for
+    /// so long loses it.
+    Initiate(SimDuration),
+    /// `revokeFromLocalWorkers`, likewise: what workers of this host have is anybody's again.
+    Revoke(HostId),
 }
 
 /// How it ended.
@@ -86,6 +103,8 @@ pub enum HmsResponse {
     Txn(u64),
     /// The number of a lock, and whether it is acquired; else it waits.
     Lock(u64, bool),
+    /// The number of a compaction, which is the caller's now.
+    Compaction(u32),
     /// `NoSuchTxnException`
     NoSuchTxn,
     /// `TxnAbortedException`
@@ -142,6 +161,13 @@ impl Interface for ThriftHiveMetastore {
             HmsMessage::Call(_, HmsRequest::Txn(TxnRequest::PerformTimeOuts(_))) => {
                 "performTimeOuts"
             }
+            HmsMessage::Call(_, HmsRequest::Txn(TxnRequest::Compaction(request))) => {
+                match request {
+                    CompactionRequest::FindNext(_) => "find_next_compact2",
+                    CompactionRequest::MarkCompacted(_) => "mark_compacted",
+                    CompactionRequest::Initiate(_) | CompactionRequest::Revoke(_) => "Initiator",
+                }
+            }
             HmsMessage::Reply(..) => "reply",
         }
     }
@@ -169,7 +195,7 @@ impl Interface for ThriftHiveMetastore {
 }
 
 /// Every kind of message.
-pub const KINDS: [&str; 14] = [
+pub const KINDS: [&str; 16] = [
     "set_ugi",
     "create_table",
     "alter_table",
@@ -183,5 +209,7 @@ pub const KINDS: [&str; 14] = [
     "heartbeat",
     "commit_txn",
     "abort_txn",
+    "find_next_compact2",
+    "mark_compacted",
     "reply",
 ];

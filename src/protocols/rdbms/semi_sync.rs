@@ -27,10 +27,10 @@ pub struct SemiSync {
 }
 
 impl SemiSync {
-    /// A source that has just been started: not in force until a replica has caught up.
+    /// A source that has just been started: in force, with a replica or not (`enable_master`).
     pub const fn new(enabled: bool, timeout: SimDuration, last: u64) -> SemiSync {
         let waiting = VecDeque::new();
-        SemiSync { enabled, timeout, in_force: false, acknowledged: 0, last, waiting }
+        SemiSync { enabled, timeout, in_force: enabled, acknowledged: 0, last, waiting }
     }
 
     /// Whether it is in force.
@@ -82,8 +82,8 @@ mod tests {
     #[test]
     fn a_lost_replica_costs_one_time_out_and_then_the_guarantee() {
         let mut source = SemiSync::new(true, TEN, 4);
-        assert!(!source.logged(5, at(0))); // no replica has come yet
-        assert!(source.received(5).is_empty());
+        assert!(source.logged(5, at(0))); // though no replica has come yet
+        assert_eq!(source.received(5), [5]);
         assert!(source.is_in_force() && source.logged(6, at(1)) && source.logged(7, at(3)));
         assert_eq!(source.received(6), [6]);
         assert_eq!(source.patience(at(8)), Some(SimDuration::from_secs(5)));

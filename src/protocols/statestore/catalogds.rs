@@ -52,6 +52,10 @@ impl Catalogds {
         (self.registered, self.waits) = (registered, self.in_pair && active.is_none());
         (self.active, self.version) =
             (active.map(|(active, _)| active), active.map_or(0, |(_, version)| version));
+        let is_gone = |active: &ProcessId| self.registered.iter().all(|(known, _)| known != active);
+        if let Some(gone) = self.active.filter(is_gone) {
+            self.unregister(gone);
+        }
     }
 
     fn becomes_active(&mut self, catalogd: ProcessId) -> bool {

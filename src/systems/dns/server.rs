@@ -121,6 +121,9 @@ impl<I: Interface + Clone + Send> Process for NameServer<I> {
                 if kind != CHECK {
                     return self.checked(at, false, ctx);
                 }
+                if self.servers[at].check.is_some() {
+                    self.checked(at, false, ctx); // its time is over in this very moment
+                }
                 ctx.arm(self.interval, Tag::with(CHECK, arg));
                 let conn = ctx.connect::<I>(self.servers[at].process, self.port);
                 let limit = CONNECT_MAX.min(self.interval);

@@ -34,7 +34,7 @@ pub const HEALTHY: NoteSpec =
 /// DNS.
 pub const SYSTEM: System = System {
     name: "dns",
-    model_version: 1,
+    model_version: 2,
     roles: &[&ROLES],
     interfaces: &[&[InterfaceSpec {
         name: "DNS",

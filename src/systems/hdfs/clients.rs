@@ -153,7 +153,7 @@ pub const COMMANDS: [CommandSpec; 5] = [
     CommandSpec {
         name: "hdfs-dfs-setrep",
         meaning: "COPIES; so many are all files with data to have that clients have written so far",
-        tried: (DATANODE, &["2"]),
+        tried: (DATANODE, &["1", "2"]),
         give: setrep,
     },
     CommandSpec {

@@ -9,7 +9,7 @@ pub use super::client::{TableCalls, TableClient};
 pub use super::clients::{TABLE_CLIENT, changed_tables, metastore_options};
 pub use crate::clients::jdbc::driver;
 pub use crate::clients::metastore::wire::{
-    HmsRequest, HmsResponse, TableName, ThriftHiveMetastore, TxnRequest,
+    CompactionRequest, HmsRequest, HmsResponse, TableName, ThriftHiveMetastore, TxnRequest,
 };
 use crate::engine::process::{Interface, Port};
 use crate::history::NoteName;

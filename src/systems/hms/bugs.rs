@@ -13,15 +13,18 @@ pub struct Rules {
     pub locks_sequence: bool,
     /// Who cannot take part in the election of who keeps the house ends itself.
     pub aborts_without_election: bool,
+    /// An initiator that starts leaves their jobs to the workers of its host, which may live.
+    pub spares_local_workers: bool,
 }
 
 impl Rules {
     /// As it is meant.
-    pub const HONEST: Rules = Rules { locks_sequence: true, aborts_without_election: true };
+    pub const HONEST: Rules =
+        Rules { locks_sequence: true, aborts_without_election: true, spares_local_workers: true };
 }
 
 /// Those that are one changed rule.
-pub const BUGS: [Bug<Rules>; 2] = [
+pub const BUGS: [Bug<Rules>; 3] = [
     Bug {
         name: "HIVE-16886",
         entry: "V01",
@@ -29,6 +32,14 @@ pub const BUGS: [Bug<Rules>; 2] = [
         meaning: "the number of the next event is read without a lock, and two Metastores give it \
                   out",
         plant: |rules| rules.locks_sequence = false,
+    },
+    Bug {
+        name: "HIVE-29186",
+        entry: "V02",
+        difficulty: Difficulty::F1,
+        meaning: "a Metastore that starts takes compactions away from all workers of its host, \
+                  though they are still at them",
+        plant: |rules| rules.spares_local_workers = false,
     },
     Bug {
         name: "HIVE-29720",

@@ -11,7 +11,8 @@ use super::api::{
 };
 use crate::clients::metastore::{Called, MetaStoreClient};
 use crate::engine::ctx::Ctx;
-use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
+use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
+use crate::engine::time::SimDuration;
 use crate::history::{Fact, OpId, Outcome, ServiceName};
 use crate::systems::{Operation, Operations};
 
@@ -71,6 +72,10 @@ impl TableCalls for MetaStoreClient {
     }
 }
 
+const AUDIT: u32 = 1;
+/// For a statement that is slow, not for one that hangs.
+const AUDIT_WAITS: SimDuration = SimDuration::from_secs(30);
+
 #[derive(Clone)]
 struct Thread<C> {
     metastore: C,
@@ -84,6 +89,8 @@ pub struct TableClient<C> {
     operations: Operations,
     threads: Vec<Thread<C>>,
     acknowledged: BTreeSet<u32>,
+    /// An audit begins when a thread is free, and gives up if none is by then.
+    audit: Option<Timer>,
     absent: u64,
     present: u64,
     /// All that the audit has met.
@@ -106,6 +113,7 @@ impl<C: TableCalls> TableClient<C> {
             operations,
             threads: threads.collect(),
             acknowledged: BTreeSet::new(),
+            audit: None,
             absent: 0,
             present: 0,
             tables: BTreeSet::new(),
@@ -151,6 +159,9 @@ impl<C: TableCalls> TableClient<C> {
     fn ends(&mut self, thread: usize, operation: Operation, outcome: Outcome, ctx: &mut Ctx<'_>) {
         if let Some(next) = self.operations.ended(thread, operation, outcome, ctx) {
             self.create(thread, next, ctx);
+        } else if let Some(audit) = self.audit.take() {
+            ctx.cancel(audit);
+            self.read_page(0, ctx);
         }
     }
 
@@ -241,6 +252,10 @@ impl<C: TableCalls> Process for TableClient<C> {
                     ctx.discard(slot); // it comes after its connection was given up
                 }
             }
+            Input::Timer(Tag { kind: AUDIT, .. }) => {
+                self.audit = None;
+                self.end_audit(ctx);
+            }
             Input::Timer(Tag { kind: Operations::NEXT, arg }) => {
                 let thread = usize::try_from(arg).expect("a thread");
                 if let Some((thread, operation)) = self.operations.next(thread, ctx) {
@@ -255,6 +270,9 @@ impl<C: TableCalls> Process for TableClient<C> {
             Input::Admin(slot) => match ctx.take::<HmsClientAdmin>(slot) {
                 HmsClientCommand::StopLoad => self.operations.stop(),
                 HmsClientCommand::Audit if self.acknowledged.is_empty() => self.end_audit(ctx),
+                HmsClientCommand::Audit if self.threads.iter().all(|one| one.doing.is_some()) => {
+                    self.audit = Some(ctx.arm(AUDIT_WAITS, Tag::new(AUDIT)));
+                }
                 HmsClientCommand::Audit => self.read_page(0, ctx),
             },
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}

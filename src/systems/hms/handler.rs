@@ -62,6 +62,7 @@ impl HmsOptions {
                 servers: databases,
                 size: usize::try_from(size).expect("a pool is small"),
                 patience,
+                attempt_work: config.get(keys::HADR_CALL_WORK),
                 lifetime: config.get(keys::CONNECTION_LIFETIME),
                 driver: Driver::read(&config.get(keys::CONNECT_URL_KEY), patience)?,
                 base_kind: base_kind + 1,
@@ -223,6 +224,9 @@ impl<W> Handler<W> {
         if !self.options.has_transactions && is_write && reply == Reply::Done {
             worker.written = Some((worker.asked, reply));
             return self.go_on(ticket, Next::Ask(Statement::Commit, 1), ctx);
+        }
+        if worker.written.take_if(|_| matches!(reply, Reply::Failed(_))).is_some() {
+            return self.go_on(ticket, Next::Fail, ctx);
         }
         let (asked, reply) = worker.written.take().unwrap_or((worker.asked, reply));
         let next = script::go_on((worker.request, self.options.rules), asked, reply);

@@ -8,14 +8,15 @@
 //! Never here: how a lock expires (`txns`), who calls a Metastore from outside (`server`).
 //! Modelled on: Hive 4.0.1 `LeaderElectionContext`, `StaticLeaderElection`, `LeaseLeaderElection`,
 //! `HouseKeepingTasks`, `AcidHouseKeeperService`.
-//! Left out: the two other leases (compaction, and tasks that local Metastores have too), with what
-//! their holders do: no compactor, no cleaning of the notification log.
+//! Left out: the two other leases (of compaction, which the keeper of the house initiates here, and
+//! of tasks that local Metastores have too); cleaning of the notification log.
 
-use super::api::{HmsResponse, TableName, TxnRequest};
+use super::api::{CompactionRequest, HmsResponse, TableName, TxnRequest};
 use super::txns::number_of;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
+use crate::engine::id::HostId;
 use crate::engine::process::{Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, ResourceName, Role, Term};
@@ -35,6 +36,7 @@ const MUTEX: TableName = TableName { database: TableName::STOCK + 1, table: 0 };
 
 const ROUND: u32 = 0;
 const LEASE: u32 = 1;
+const INITIATE: u32 = 2;
 
 /// `nextSleep`: slept before the lock is asked for again; twice as much each time.
 const BACKOFF: SimDuration = SimDuration::from_millis(100);
@@ -46,6 +48,17 @@ pub(super) enum Election {
     Host(bool),
     /// `lock`: who has the lease of this leadership.
     Lock(ResourceName),
+}
+
+/// `compactor.Initiator`
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Initiator {
+    /// `hive.compactor.check.interval`
+    pub(super) interval: SimDuration,
+    /// `hive.compactor.worker.timeout`
+    pub(super) timeout: SimDuration,
+    /// When it starts, it takes the workers of this host for dead.
+    pub(super) revokes: Option<HostId>,
 }
 
 /// What a Metastore keeps the house with.
@@ -62,6 +75,8 @@ pub(super) struct HouseOptions {
     pub(super) lock_pause: SimDuration,
     /// Who cannot take part in the election ends itself.
     pub(super) aborts: bool,
+    /// None: nobody compacts.
+    pub(super) initiator: Option<Initiator>,
     /// The first of [`Housekeeping::TIMER_KINDS`] tag kinds that belong to it.
     pub(super) base_kind: u32,
 }
@@ -73,6 +88,8 @@ pub(super) enum Duty {
     Round,
     /// Taking part in the election.
     Lease,
+    /// Initiating compactions.
+    Initiate,
 }
 
 /// What the thread of the election is at.
@@ -100,21 +117,30 @@ pub(super) struct Housekeeping {
     /// The next round, as long as the house is this one's.
     round: Option<Timer>,
     is_at_it: bool,
+    /// The initiator's next round.
+    initiate: Timer,
 }
 
 impl Housekeeping {
     /// Tag kinds that belong to it.
-    pub(super) const TIMER_KINDS: u32 = 2;
+    pub(super) const TIMER_KINDS: u32 = 3;
 
     pub(super) const fn new(options: HouseOptions) -> Housekeeping {
-        Housekeeping { options, lease: Lease::Nothing, role: None, round: None, is_at_it: false }
+        Housekeeping {
+            options,
+            lease: Lease::Nothing,
+            role: None,
+            round: None,
+            is_at_it: false,
+            initiate: Timer::NONE,
+        }
     }
 
     /// The Metastore is ready.
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) -> Option<Call> {
         match self.options.election {
             Election::Host(false) => {}
-            Election::Host(true) => self.arm_round(ctx),
+            Election::Host(true) => self.keep_house(ctx),
             Election::Lock(_) => return Some(self.ask(1, BACKOFF)),
         }
         None
@@ -126,6 +152,14 @@ impl Housekeeping {
 
     fn arm_round(&mut self, ctx: &mut Ctx<'_>) {
         self.round = Some(self.arm(ROUND, self.options.interval, ctx));
+    }
+
+    fn keep_house(&mut self, ctx: &mut Ctx<'_>) {
+        self.arm_round(ctx);
+        if self.options.initiator.is_some() {
+            let first = Tag::with(self.options.base_kind + INITIATE, 1);
+            self.initiate = ctx.arm(SimDuration::ZERO, first);
+        }
     }
 
     /// `tryBeLeader`
@@ -147,10 +181,11 @@ impl Housekeeping {
             ctx.note(Fact::RoleClaimed { resource, role, term });
             if let Some(round) = self.round.take() {
                 ctx.cancel(round);
+                ctx.cancel(self.initiate);
             }
             if leads {
                 ctx.note(Fact::Noted { name: LEADS.note(), fields: [0; 4] });
-                self.arm_round(ctx);
+                self.keep_house(ctx);
             }
         }
         if !leads {
@@ -181,6 +216,12 @@ impl Housekeeping {
             let request = TxnRequest::PerformTimeOuts(self.options.timeout);
             return is_free.then_some((Duty::Round, request));
         }
+        if tag.kind == self.options.base_kind + INITIATE {
+            let Initiator { timeout, revokes, .. } = self.options.initiator?;
+            let revoke = revokes.filter(|_| tag.arg == 1).map(CompactionRequest::Revoke);
+            let request = revoke.unwrap_or(CompactionRequest::Initiate(timeout));
+            return Some((Duty::Initiate, TxnRequest::Compaction(request)));
+        }
         match self.lease {
             Lease::Nothing => None,
             Lease::Asks(times, slept) => {
@@ -200,6 +241,12 @@ impl Housekeeping {
     ) -> Option<Call> {
         if duty == Duty::Round {
             self.is_at_it = false;
+            return None;
+        }
+        if duty == Duty::Initiate {
+            let initiator = self.options.initiator.filter(|_| self.round.is_some())?;
+            ctx.cancel(self.initiate);
+            self.initiate = self.arm(INITIATE, initiator.interval, ctx);
             return None;
         }
         let span = match (self.lease, answer) {
@@ -236,6 +283,7 @@ impl Housekeeping {
         match tag.kind.checked_sub(self.options.base_kind) {
             Some(ROUND) => Some("housekeeping interval"),
             Some(LEASE) => Some("housekeeping lease"),
+            Some(INITIATE) => Some("compaction check interval"),
             Some(_) | None => None,
         }
     }

@@ -210,7 +210,31 @@ key_table! {
         sweep: (s(1), s(600)),
         mechanism: "hms/txns",
     }
-    /// How long the job of a statement runs that overwrites a table; seconds.
+    /// How often compactions are initiated; seconds.
+    COMPACTOR_CHECK_INTERVAL: SimDuration {
+        name: "hive.compactor.check.interval",
+        unit: Secs,
+        stock: &[(HIVE_4_0, s(300))],
+        sweep: (s(5), s(3_600)),
+        mechanism: "hms/compactor",
+    }
+    /// After how long a compaction is taken from its worker, dead or not; seconds.
+    COMPACTOR_WORKER_TIMEOUT: SimDuration {
+        name: "hive.compactor.worker.timeout",
+        unit: Secs,
+        stock: &[(HIVE_4_0, s(86_400))],
+        sweep: (s(5), s(86_400)),
+        mechanism: "hms/compactor",
+    }
+    /// How long a worker without work sleeps; milliseconds.
+    COMPACTOR_WORKER_SLEEP_TIME: SimDuration {
+        name: "hive.compactor.worker.sleep.time",
+        unit: Millis,
+        stock: &[(HIVE_4_0, s(10))],
+        sweep: (s(1), s(60)),
+        mechanism: "hms/compactor",
+    }
+    /// How long a job runs that overwrites or compacts a table; seconds.
     HADR_HIVE_JOB: SimDuration {
         name: "hadr.hive.job",
         unit: Secs,

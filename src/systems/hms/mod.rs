@@ -9,6 +9,8 @@ pub mod bugs;
 mod changes;
 mod client;
 mod clients;
+mod compaction_queue;
+mod compactor;
 #[cfg(test)]
 mod exhaustive;
 mod handler;

@@ -8,9 +8,9 @@
 
 use std::collections::VecDeque;
 
-use super::api::{HmsRequest, HmsResponse, TableName};
+use super::api::{HmsRequest, HmsResponse, TableName, TxnRequest};
 use super::bugs::Rules;
-use super::txns;
+use super::{compaction_queue, txns};
 use crate::clients::jdbc::wire::{Reply, Row, SqlError, Statement};
 use crate::clients::metastore::wire::PAGE;
 
@@ -97,6 +97,9 @@ pub(super) fn go_on((request, rules): (HmsRequest, Rules), asked: Statement, rep
             let more = PAGE as usize <= rows.len();
             let events = rows.into_iter().map(|(row, table)| (row.id >> 32, table_of(table)));
             Next::Answer(HmsResponse::Events(events.collect(), more), Statement::Commit)
+        }
+        (HmsRequest::Txn(TxnRequest::Compaction(request)), reply) => {
+            compaction_queue::go_on(request, reply)
         }
         (HmsRequest::Txn(request), reply) => txns::go_on(request, asked, reply),
         (HmsRequest::CreateTable(name, content), reply) => {

@@ -6,8 +6,9 @@
 
 use super::bugs::{BUGS, Rules};
 use super::clients;
+use super::compactor::{self, Compactor};
 use super::handler::HmsOptions;
-use super::housekeeping::{self, Election, HouseOptions};
+use super::housekeeping::{self, Election, HouseOptions, Initiator};
 use super::inserts;
 use super::keys::{self, HIVE_4_0};
 use super::repl::{self, HiveRepl};
@@ -24,10 +25,11 @@ use crate::systems::{
 /// The role of Metastores.
 pub const METASTORE: &str = "metastore";
 pub(super) const DATABASE: &str = "database";
+const COMPACTOR: &str = "hive-compactor";
 /// What stands before the databases, if anything does.
 const DATABASE_FRONTS: [&str; 2] = ["database-proxy", "database-address"];
 
-const ROLES: [RoleSpec; 2] = [
+const ROLES: [RoleSpec; 3] = [
     RoleSpec {
         name: METASTORE,
         short: "hms",
@@ -48,6 +50,20 @@ const ROLES: [RoleSpec; 2] = [
         meaning: "a job that repeats in the Metastores of its group what has happened in another's",
         build: hive_repl,
     },
+    RoleSpec {
+        name: COMPACTOR,
+        short: "compactor",
+        beside: Some(METASTORE),
+        family: "hive",
+        client: None,
+        grouped: false,
+        meaning: "a worker of a HiveServer2 that merges a table's files when the Metastores say so",
+        build: |build, placed| {
+            let options =
+                clients::metastore_options(build.population, &placed.config, &placed.name)?;
+            Ok(Box::new(Compactor::new(placed, options, build.resource("compactions"))))
+        },
+    },
 ];
 
 const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
@@ -55,7 +71,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The Metastore.
 pub const SYSTEM: System = System {
     name: "hms",
-    model_version: 1,
+    model_version: 2,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -82,7 +98,7 @@ pub const SYSTEM: System = System {
     marks: &[&[inserts::LOCKED]],
     notes: &[
         &clients::NOTES,
-        &[housekeeping::LEADS],
+        &[housekeeping::LEADS, compactor::BEGINS],
         &[repl::LOADED, repl::BOOTSTRAP, repl::FAILED],
     ],
     selectors: &[&[
@@ -129,7 +145,13 @@ fn house_options(build: &mut Build<'_>, placed: &Placed) -> Result<Option<HouseO
             return Err(format!("{}: {key} is host or lock, not {other}", placed.name));
         }
     };
-    if matches!(election, Election::Host(_)) && !clients::has_transactions(build.population) {
+    let initiator = build.population.of_role(COMPACTOR).next().map(|_| Initiator {
+        interval: config.get(keys::COMPACTOR_CHECK_INTERVAL),
+        timeout: config.get(keys::COMPACTOR_WORKER_TIMEOUT),
+        revokes: (!rules(build).spares_local_workers).then_some(placed.host),
+    });
+    let has_work = initiator.is_some() || clients::has_transactions(build.population);
+    if matches!(election, Election::Host(_)) && !has_work {
         return Ok(None);
     }
     Ok(Some(HouseOptions {
@@ -139,6 +161,7 @@ fn house_options(build: &mut Build<'_>, placed: &Placed) -> Result<Option<HouseO
         lock_retries: clients::count(config, keys::LOCK_NUMRETRIES),
         lock_pause: config.get(keys::LOCK_SLEEP_BETWEEN_RETRIES),
         aborts: rules(build).aborts_without_election,
+        initiator,
         base_kind: HOUSE,
     }))
 }

@@ -11,6 +11,7 @@
 //! clean-up of aborted transactions.
 
 use super::api::{HmsResponse, TableName, TxnRequest};
+use super::compaction_queue;
 use super::script::Next;
 use crate::clients::jdbc::wire::{Reply, Row, Statement};
 use crate::engine::time::SimDuration;
@@ -54,11 +55,11 @@ const fn look_for_silent(age: SimDuration) -> Next {
     Next::Ask(Statement::Stale(TXN_LAST_HEARTBEAT, age), 1)
 }
 
-fn change(statements: impl IntoIterator<Item = Statement>, then: Next) -> Next {
+pub(super) fn change(statements: impl IntoIterator<Item = Statement>, then: Next) -> Next {
     Next::Change(statements.into_iter().collect(), Box::new(then))
 }
 
-const fn answer(response: HmsResponse) -> Next {
+pub(super) const fn answer(response: HmsResponse) -> Next {
     Next::Answer(response, Statement::Commit)
 }
 
@@ -79,6 +80,7 @@ pub(super) const fn begin(request: TxnRequest) -> Next {
         | TxnRequest::Commit(txn)
         | TxnRequest::Abort(txn) => Statement::Lock(row(TXNS, txn)),
         TxnRequest::PerformTimeOuts(age) => Statement::Stale(HL_LAST_HEARTBEAT, age),
+        TxnRequest::Compaction(_) => compaction_queue::FIRST,
     };
     Next::Ask(first, 1)
 }

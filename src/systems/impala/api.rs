@@ -15,7 +15,7 @@ use crate::protocols::gossip::phi;
 use crate::protocols::gossip::swim::{self, Packet};
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableName};
 
-pub use super::topic::Delta;
+pub use super::topic::{Delta, Known};
 
 /// `state_store_port`
 pub const STATESTORE_PORT: Port = Port(24000);
@@ -448,6 +448,7 @@ interface! {
     CatalogService(CatalogMessage) {
         CatalogMessage::ExecDdl(..) => "ExecDdl",
         CatalogMessage::ResetMetadata => "ResetMetadata",
+        CatalogMessage::PrioritizeLoad(_) => "PrioritizeLoad",
         CatalogMessage::GetTables(_) | CatalogMessage::GetTable(_) => "GetPartialCatalogObject",
         CatalogMessage::Done(..) | CatalogMessage::Tables(..) => "done",
         CatalogMessage::InStandbyMode => "CATALOG_IN_STANDBY_MODE",
@@ -466,6 +467,8 @@ pub enum CatalogMessage {
     GetTables(u32),
     /// `GetPartialCatalogObject`: a table's definition and files.
     GetTable(TableName),
+    /// `PrioritizeLoad`: a table is to be loaded, and will come with the topic.
+    PrioritizeLoad(TableName),
     /// What the Metastore said, now or before; and since which reset the catalogd knows things.
     Done(u64, HmsResponse),
     /// The names; none: of a database that was there before the run.
@@ -481,6 +484,7 @@ impl CatalogMessage {
         Some(match self {
             CatalogMessage::ExecDdl(..)
             | CatalogMessage::ResetMetadata
+            | CatalogMessage::PrioritizeLoad(_)
             | CatalogMessage::GetTables(_)
             | CatalogMessage::GetTable(_) => Turn::Asks(0),
             CatalogMessage::Done(..)

@@ -12,6 +12,7 @@ use super::api::{
     CatalogMessage, ControlMessage, ControlService, HS2_PORT, ImpalaAdmin, ImpalaCommand,
     ImpalaHiveServer2, KRPC_PORT, QueryId, Sql, Statement, StatestoreSubscriber, SubscriberMessage,
 };
+use super::catalog::{Catalog, Catalogd, Planned};
 use super::catalog_calls::{CatalogCalls, For};
 use super::coordinator::{Coordinator, QUEUED, SILENCE};
 use super::executor::{Executor, REPORT, WORKED, Wish};
@@ -19,7 +20,6 @@ use super::files::{Asked, Done, Files, PREPARE};
 use super::gossip::Gossip;
 use super::keys;
 use super::links::{Came, Links, Peers};
-use super::local_catalog::{LocalCatalog, Planned};
 use super::membership::Membership;
 use super::subscriber::{Subscriber, Update};
 use crate::engine::config::Config;
@@ -49,7 +49,7 @@ pub(super) struct Impalad {
     is_synced: bool,
     calls: CatalogCalls,
     /// None: there is no catalogd, and queries need no metadata.
-    catalog: Option<LocalCatalog>,
+    catalog: Option<Catalog>,
     files: Files,
     /// Who has connected, and to which port.
     inbound: BTreeMap<Conn, (Port, ProcessId)>,
@@ -91,10 +91,7 @@ impl Impalad {
                 config.get(keys::CATALOG_CLIENT_RETRY_INTERVAL),
                 config.get(keys::CATALOG_CLIENT_TIMEOUT),
             ),
-            catalog: Some(LocalCatalog::new(
-                config.get(keys::LOCAL_CATALOG_CACHE_EXPIRATION),
-                config.get(keys::LOCAL_CATALOG_MAX_FETCH_RETRIES),
-            )),
+            catalog: Some(Catalog::read(config)),
             files: Files::new(hdfs),
             inbound: BTreeMap::new(),
             has_grace: rules.has_grace,
@@ -123,7 +120,7 @@ impl Impalad {
     /// `Frontend::WaitForCatalog`: nobody is served before it knows of a catalogd.
     fn look_for_catalog(&mut self, ctx: &mut Ctx<'_>) {
         let catalog = self.catalog.as_ref().filter(|_| self.subscriber.has_topics());
-        self.is_ready |= catalog.is_none_or(LocalCatalog::is_ready);
+        self.is_ready |= catalog.is_none_or(Catalog::is_ready);
         if self.is_ready && (self.gossip.is_some() || !self.subscriber.has_topics()) {
             self.open(ctx);
         }
@@ -138,8 +135,8 @@ impl Impalad {
     }
 
     fn on_gossip(&mut self, ctx: &mut Ctx<'_>) {
-        let changes = self.gossip.as_mut().map_or_else(Vec::new, |gossip| gossip.changes(ctx));
-        for (members, gone) in changes {
+        let Some(gossip) = &mut self.gossip else { return };
+        for (members, gone) in gossip.changes(ctx) {
             self.peers.membership.update(members, true, false);
             self.coordinator.on_members(&mut self.peers, ctx);
             self.executor.on_gone(&gone);
@@ -246,11 +243,12 @@ impl Impalad {
     }
 
     fn execute(&mut self, asked: Asked, statement: Statement, ctx: &mut Ctx<'_>) {
-        let catalogd = self.subscriber.catalogd();
+        let catalogd =
+            &mut Catalogd { calls: &mut self.calls, process: self.subscriber.catalogd() };
         match statement {
             Statement::Select(table) | Statement::Describe(table) => match &mut self.catalog {
                 Some(catalog) => {
-                    catalog.plan((asked, statement, table), &mut self.calls, catalogd, ctx);
+                    catalog.plan((asked, statement, table), catalogd, ctx);
                 }
                 None => self.coordinator.execute(asked, None, &mut self.peers, ctx),
             },
@@ -270,23 +268,28 @@ impl Impalad {
 
     /// What the catalogd has answered and published, and statements that have their metadata.
     fn serve_statements(&mut self, ctx: &mut Ctx<'_>) {
-        for delta in std::mem::take(&mut self.subscriber.news) {
-            self.catalog.iter_mut().for_each(|catalog| catalog.update(&delta));
+        if let Some(delta) = self.subscriber.news.take() {
+            let catalogd =
+                &mut Catalogd { calls: &mut self.calls, process: self.subscriber.catalogd() };
+            self.catalog.iter_mut().for_each(|catalog| catalog.update(&delta, catalogd, ctx));
             self.look_for_catalog(ctx);
         }
         loop {
             if let Some((whom, message, answer)) = self.calls.ended() {
                 match (whom, &mut self.catalog) {
                     (For::Fetch(number), Some(catalog)) => {
-                        let calls = (&mut self.calls, self.subscriber.catalogd());
-                        catalog.on_fetched(number, answer, calls, ctx);
+                        let catalogd = &mut Catalogd {
+                            calls: &mut self.calls,
+                            process: self.subscriber.catalogd(),
+                        };
+                        catalog.on_answer(number, answer, catalogd, ctx);
                     }
                     (For::Statement(asked), _) => {
                         self.on_carried_out(asked, &message, answer, ctx);
                     }
                     (For::Fetch(_) | For::Nobody, _) => {}
                 }
-            } else if let Some(planned) = self.catalog.as_mut().and_then(LocalCatalog::planned) {
+            } else if let Some(planned) = self.catalog.as_mut().and_then(Catalog::planned) {
                 self.on_planned(planned, ctx);
             } else {
                 return;
@@ -306,10 +309,13 @@ impl Impalad {
             return ctx.send::<ImpalaHiveServer2>(client, Sql::Failed(number));
         };
         if let Some(catalog) = &mut self.catalog {
-            catalog.witness(reset);
-            if let CatalogMessage::ExecDdl(HmsRequest::CreateTable(name, _), _) = message {
-                catalog.forget(*name);
-            }
+            let made = if let CatalogMessage::ExecDdl(HmsRequest::CreateTable(name, _), _) = message
+            {
+                Some(*name)
+            } else {
+                None
+            };
+            catalog.on_carried_out(reset, made);
         }
         ctx.send::<ImpalaHiveServer2>(client, Sql::Done(number, Some(response)));
     }
@@ -402,13 +408,13 @@ impl Process for Impalad {
                 REPORT => self.executor.report_again(QueryId(tag.arg), &mut self.peers.links, ctx),
                 _ => {
                     let Impalad { gossip, subscriber, calls, catalog, files, .. } = self;
-                    let catalogd = subscriber.catalogd();
+                    let process = subscriber.catalogd();
                     let _taken = gossip.as_mut().is_some_and(|one| one.on_timer(tag, ctx))
                         || subscriber.on_timer(tag, ctx)
                         || calls.on_timer(tag, ctx)
-                        || catalog
-                            .as_mut()
-                            .is_some_and(|one| one.on_timer(tag, calls, catalogd, ctx))
+                        || catalog.as_mut().is_some_and(|one| {
+                            one.on_timer(tag, &mut Catalogd { calls, process }, ctx)
+                        })
                         || files.on_timer(tag, ctx);
                 }
             },
@@ -443,7 +449,7 @@ impl Process for Impalad {
             QUEUED => "admission queue time-out",
             _ => Subscriber::tag_name(tag)
                 .or(CatalogCalls::tag_name(tag))
-                .or(LocalCatalog::tag_name(tag))
+                .or(Catalog::tag_name(tag))
                 .or(Gossip::tag_name(tag))
                 .or_else(|| self.files.tag_name(tag))
                 .unwrap_or("timer"),

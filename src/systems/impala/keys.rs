@@ -212,6 +212,22 @@ key_table! {
         sweep: (s(2), s(120)),
         mechanism: "impala/subscriber",
     }
+    /// Whether a coordinator fetches what it needs; else it is told all, as was stock up to 4.5.
+    USE_LOCAL_CATALOG: bool {
+        name: "use_local_catalog",
+        unit: Plain,
+        stock: &[(IMPALA_5_0, true)],
+        sweep: (false, true),
+        mechanism: "impala/catalogd",
+    }
+    /// For whom a catalogd publishes: `minimal` for local catalogs, `full` for others, or `mixed`.
+    CATALOG_TOPIC_MODE: &'static str {
+        name: "catalog_topic_mode",
+        unit: Plain,
+        stock: &[(IMPALA_5_0, "minimal")],
+        sweep: ("minimal", "mixed"),
+        mechanism: "impala/catalogd",
+    }
     /// Attempts of one registration.
     SUBSCRIBER_CNXN_ATTEMPTS: u64 {
         name: "statestore_subscriber_cnxn_attempts",

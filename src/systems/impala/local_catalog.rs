@@ -11,10 +11,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use super::api::{CatalogMessage, Delta, Statement};
-use super::catalog_calls::{CatalogCalls, For};
+use super::catalog::{Catalogd, Needs, Planned};
+use super::catalog_calls::For;
 use super::files::Asked;
 use crate::engine::ctx::Ctx;
-use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::systems::hms::api::{HmsResponse, TableName};
@@ -49,9 +49,6 @@ struct Plan {
     table: TableName,
     attempts: u64,
 }
-
-/// A statement and the definition of its table; none: it is not there. `Err`: nobody could say.
-pub(super) type Planned = (Asked, Statement, Result<Option<u64>, ()>);
 
 #[derive(Clone, Debug)]
 struct Kept<T> {
@@ -99,12 +96,11 @@ impl LocalCatalog {
     /// A statement needs a table: [`LocalCatalog::planned`] says when it is there.
     pub(super) fn plan(
         &mut self,
-        (asked, statement, table): (Asked, Statement, TableName),
-        calls: &mut CatalogCalls,
-        catalogd: Option<ProcessId>,
+        (asked, statement, table): Needs,
+        catalogd: &mut Catalogd<'_>,
         ctx: &mut Ctx<'_>,
     ) {
-        self.look_up(Plan { asked, statement, table, attempts: 0 }, calls, catalogd, ctx);
+        self.look_up(Plan { asked, statement, table, attempts: 0 }, catalogd, ctx);
     }
 
     /// The next statement that has what it needs, or never will.
@@ -112,13 +108,7 @@ impl LocalCatalog {
         self.planned.pop_front()
     }
 
-    fn look_up(
-        &mut self,
-        plan: Plan,
-        calls: &mut CatalogCalls,
-        catalogd: Option<ProcessId>,
-        ctx: &mut Ctx<'_>,
-    ) {
+    fn look_up(&mut self, plan: Plan, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
         let (now, expiration) = (ctx.now().monotonic, self.expiration);
         let Plan { asked, statement, table, .. } = plan;
         let names = self.names.get_mut(&table.database);
@@ -149,7 +139,7 @@ impl LocalCatalog {
             Piece::Names(database) => CatalogMessage::GetTables(database),
             Piece::Table(table) => CatalogMessage::GetTable(table),
         };
-        calls.call(For::Fetch(self.last), message, catalogd, ctx);
+        catalogd.calls.call(For::Fetch(self.last), message, catalogd.process, ctx);
     }
 
     /// A piece has come, or the catalogd could not be asked.
@@ -157,7 +147,7 @@ impl LocalCatalog {
         &mut self,
         number: u64,
         answer: Option<CatalogMessage>,
-        (calls, catalogd): (&mut CatalogCalls, Option<ProcessId>),
+        catalogd: &mut Catalogd<'_>,
         ctx: &mut Ctx<'_>,
     ) {
         let Some(fetch) = self.fetches.remove(&number) else { return };
@@ -193,7 +183,7 @@ impl LocalCatalog {
         };
         for plan in fetch.statements {
             match is_consistent {
-                true => self.look_up(plan, calls, catalogd, ctx),
+                true => self.look_up(plan, catalogd, ctx),
                 false => self.plan_again(plan, ctx),
             }
         }
@@ -215,15 +205,14 @@ impl LocalCatalog {
     pub(super) fn on_timer(
         &mut self,
         Tag { kind, arg }: Tag,
-        calls: &mut CatalogCalls,
-        catalogd: Option<ProcessId>,
+        catalogd: &mut Catalogd<'_>,
         ctx: &mut Ctx<'_>,
     ) -> bool {
         if kind != REPLAN {
             return false;
         }
         if let Some(plan) = self.paused.remove(&arg) {
-            self.look_up(plan, calls, catalogd, ctx);
+            self.look_up(plan, catalogd, ctx);
         }
         true
     }
@@ -258,7 +247,7 @@ impl LocalCatalog {
     /// `updateCatalogCache`
     pub(super) fn update(&mut self, delta: &Delta) {
         self.witness(delta.reset);
-        delta.tables.iter().for_each(|(_, name)| self.forget(*name));
+        delta.tables.iter().for_each(|(_, (name, _))| self.forget(*name));
     }
 
     pub(super) const fn tag_name(tag: Tag) -> Option<&'static str> {

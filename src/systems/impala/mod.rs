@@ -7,6 +7,7 @@
 mod admission;
 pub mod api;
 mod call;
+mod catalog;
 mod catalog_calls;
 mod catalogd;
 mod client;
@@ -16,6 +17,7 @@ mod daemon;
 mod executor;
 mod files;
 mod gossip;
+mod impalad_catalog;
 mod inserts;
 pub mod keys;
 mod links;

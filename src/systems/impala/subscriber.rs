@@ -102,7 +102,7 @@ pub(super) struct Subscriber {
     outbox: Outbox,
     pub everywhere: u64,
     /// What a coordinator has heard of the catalog, and not looked at yet.
-    pub news: Vec<Delta>,
+    pub news: Option<Delta>,
     inbound: BTreeSet<Conn>,
     /// Over what the list of members came last, and whether it has been told of a load since.
     asks: Option<(Conn, bool)>,
@@ -136,7 +136,7 @@ impl Subscriber {
             catalogd: None,
             topic: Topic::default(),
             everywhere: 0,
-            news: Vec::new(),
+            news: None,
             inbound: BTreeSet::new(),
             asks: None,
             waiting: Vec::new(),
@@ -222,9 +222,8 @@ impl Subscriber {
         }
     }
 
-    /// This catalogd has become active: its topic begins anew.
-    pub(super) fn publish_all(&mut self, version: u64) {
-        self.topic.begin(version);
+    /// This catalogd has become active: all of its topic is sent anew.
+    pub(super) fn publish_all(&mut self) {
         self.outbox.begin(&self.topic);
     }
 
@@ -303,7 +302,7 @@ impl Subscriber {
                     let (published, delta) = if self.is_catalogd {
                         self.outbox.answer(version, &self.topic).unwrap_or_default()
                     } else {
-                        self.news.push(delta);
+                        self.news = Some(delta);
                         Default::default()
                     };
                     let version = version.max(published);

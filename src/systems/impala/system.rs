@@ -191,7 +191,7 @@ fn rules(build: &Build<'_>) -> Rules {
 /// Impala.
 pub const SYSTEM: System = System {
     name: "impala",
-    model_version: 1,
+    model_version: 2,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -358,6 +358,7 @@ fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         fetches: count(keys::CATALOG_MAX_PARALLEL_PARTIAL_FETCH),
         resets: placed.config.get(keys::CATALOGD_HA_RESET_METADATA),
         catch_up: placed.config.get(keys::CATALOGD_HA_CATCHUP_TIMEOUT),
+        is_full: has_full_topic(build, placed)?,
         metastore: metastore_options(build.population, &hive, &placed.name)?,
         rules: rules(build),
     };
@@ -373,6 +374,25 @@ fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         ref statestoreds => Subscriber::new(registration, statestoreds, true),
     };
     Ok(Box::new(Catalogd::new(subscriber, options)))
+}
+
+/// Of a catalogd. Upstream a coordinator for whom nothing is published never opens its port.
+fn has_full_topic(build: &Build<'_>, placed: &Placed) -> Result<bool, String> {
+    let mode = placed.config.get(keys::CATALOG_TOPIC_MODE);
+    for daemon in build.population.serving(IMPALAD, placed.group.as_deref()) {
+        let is_local = daemon.config.get(keys::USE_LOCAL_CATALOG);
+        let has = format!("{} has use_local_catalog = {is_local}", daemon.name);
+        let wanted = if is_local { "minimal" } else { "full" };
+        if mode != wanted && mode != "mixed" {
+            return Err(format!(
+                "{has}: expected catalog_topic_mode {wanted} or mixed, not {mode}"
+            ));
+        }
+        if !is_local && statestoreds(build, placed).is_empty() {
+            return Err(format!("{has}: its tables come by a statestored, and there is none"));
+        }
+    }
+    Ok(mode != "minimal")
 }
 
 fn impalad(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {

@@ -2,14 +2,25 @@
 //!
 //! Here: what a catalogd publishes, a statestored keeps, and whoever lacks it is told; what waits
 //! to be asked for.
-//! Never here: who is told when; what a table is like.
-//! Modelled on: Impala `catalog_topic_mode=minimal`, `CatalogServiceCatalog.getCatalogDelta`: names
-//! of what changed, so that coordinators forget it; `catalog-server.cc`.
+//! Never here: who is told when.
+//! Modelled on: Impala `CatalogServiceCatalog.getCatalogDelta`, `catalog-server.cc`. In the minimal
+//! mode coordinators forget what is named; in the full one they keep what it is like.
 //! Left out: deletions, functions, privileges.
 
 use std::collections::BTreeMap;
 
 use crate::systems::hms::api::TableName;
+
+/// What a catalogd knows of a table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Known {
+    /// `IncompleteTable`: that it is there.
+    Name,
+    /// Its definition.
+    Loaded(u64),
+    /// That it could not be loaded.
+    Failed,
+}
 
 /// What changed since a version.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,7 +29,7 @@ pub struct Delta {
     /// another one.
     pub reset: u64,
     /// Tables, and the versions of their changes.
-    pub tables: Vec<(u64, TableName)>,
+    pub tables: Vec<(u64, (TableName, Known))>,
 }
 
 /// The topic.
@@ -26,7 +37,7 @@ pub struct Delta {
 pub(super) struct Topic {
     reset: u64,
     last: u64,
-    versions: BTreeMap<u64, TableName>,
+    versions: BTreeMap<u64, (TableName, Known)>,
     tables: BTreeMap<TableName, u64>,
 }
 
@@ -47,13 +58,13 @@ impl Topic {
     }
 
     /// A table has changed.
-    pub(super) fn publish(&mut self, table: TableName, version: u64) {
+    pub(super) fn publish(&mut self, table: (TableName, Known), version: u64) {
         self.last = version.max(self.last + 1);
         self.keep(self.last, table);
     }
 
-    fn keep(&mut self, version: u64, table: TableName) {
-        if let Some(older) = self.tables.insert(table, version) {
+    fn keep(&mut self, version: u64, table: (TableName, Known)) {
+        if let Some(older) = self.tables.insert(table.0, version) {
             self.versions.remove(&older);
         }
         self.versions.insert(version, table);
@@ -128,8 +139,8 @@ impl Outbox {
 mod tests {
     use super::*;
 
-    const fn table(table: u32) -> TableName {
-        TableName { database: 1, table }
+    const fn table(table: u32) -> (TableName, Known) {
+        (TableName { database: 1, table }, Known::Name)
     }
 
     #[test]

@@ -188,6 +188,12 @@ impl Node {
         self.watch_patience(ctx);
     }
 
+    /// Whoever promotes a replica has it wait for others only when one has caught up.
+    pub(super) fn wait_for_nobody_yet(&mut self, ctx: &mut Ctx<'_>) {
+        let released = self.commits.semi_sync.switch_off();
+        self.answer(released, ctx);
+    }
+
     /// A commit has waited for too long: nobody waits any more.
     pub(super) fn on_patience_over(&mut self, ctx: &mut Ctx<'_>) {
         let released = self.commits.semi_sync.switch_off();

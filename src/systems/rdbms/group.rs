@@ -142,6 +142,7 @@ impl Node {
     /// An operator knows that the others are dead, or believes it.
     pub(super) fn force_members(&mut self, ctx: &mut Ctx<'_>) {
         let Some(group) = &mut self.group else { return };
+        group.belongs = Belongs::AtFirst; // and takes it out of `offline_mode`
         let number = group.member.view().map_or(self.term, |view| view.number.into()) + 1;
         let effects = group.member.found(u32::try_from(number).expect("views are few"));
         self.carry_out(effects, ctx);

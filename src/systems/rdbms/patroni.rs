@@ -282,13 +282,20 @@ impl Patroni {
     fn act(&mut self, ctx: &mut Ctx<'_>) {
         let (own, rules) = (self.options.own, self.options.rules);
         let others = self.servers.iter().filter(|(server, _)| **server != own);
+        let sync = self.options.sync.filter(|_| rules.asks_who_has_all).map(|_| self.sync);
+        // `is_healthiest_node`: nobody gives way to a copy that may not lead.
+        let named =
+            sync.filter(|sync| sync.leader.is_some()).map(|sync| [sync.leader, sync.standby]);
+        let others = others.filter(|(process, server)| {
+            server.writable || named.is_none_or(|named| named.contains(&Some(process.0)))
+        });
         let seen = Seen {
             me: self.me(),
             leader: self.leader,
             own: self.servers.get(&own).copied(),
             others: others.map(|(_, server)| *server).collect(),
             last: self.last,
-            sync: self.options.sync.filter(|_| rules.asks_who_has_all).map(|_| self.sync),
+            sync,
         };
         let now = ctx.now().monotonic;
         if seen.own.is_some() || !self.links.contains_key(&own) {

@@ -186,7 +186,9 @@ impl Node {
     /// A connection is gone, perhaps a standby's.
     pub(super) fn on_copy_gone(&mut self, conn: Conn) {
         let Some(postgres) = &mut self.postgres else { return };
-        if let Some((standby, _)) = postgres.copies.remove(&conn) {
+        if let Some((standby, _)) = postgres.copies.remove(&conn)
+            && postgres.copies.values().all(|(other, _)| *other != standby)
+        {
             postgres.standbys.gone(standby);
         }
     }
@@ -196,7 +198,8 @@ impl Node {
         self.report(self.received(), ctx);
         let Some(postgres) = &self.postgres else { return };
         let now = ctx.now().monotonic;
-        let is_silent = |heard: Monotonic| postgres.settings.sender_timeout <= now.since(heard);
+        let limit = postgres.settings.sender_timeout; // zero: none
+        let is_silent = |heard: Monotonic| !limit.is_zero() && limit <= now.since(heard);
         let copies = postgres.copies.iter().filter(|(_, (_, heard))| is_silent(*heard));
         for conn in copies.map(|(conn, _)| *conn).collect::<Vec<_>>() {
             ctx.abort(conn);

@@ -114,13 +114,13 @@ pub(super) struct Recovery {
 }
 
 impl Recovery {
-    /// Asks a backup host, if somebody wants that of this start.
+    /// Asks a backup host, if somebody wants that; a restore that was interrupted begins anew.
     pub(super) fn begin(ctx: &mut Ctx<'_>) -> Option<Recovery> {
         let prepared = *ctx.records::<Prepared>(PREPARED)?.last()?;
-        ctx.remove(PREPARED);
         let from = match prepared {
             Prepared::From(host) => host,
             Prepared::Copies(source) => {
+                ctx.remove(PREPARED);
                 Standing::emptied(source, ctx);
                 return None;
             }
@@ -149,6 +149,7 @@ impl Recovery {
                         Stored::Restore { .. } | Stored::Nothing => {
                             let name = system::NO_BACKUP.note();
                             ctx.note(Fact::Noted { name, fields: [0; 4] });
+                            ctx.remove(PREPARED);
                             return true;
                         }
                     }
@@ -174,6 +175,7 @@ impl Recovery {
                 let reached = self.log.len() as u64;
                 let name = system::RESTORED.note();
                 ctx.note(Fact::Noted { name, fields: [reached, 0, 0, 0] });
+                ctx.remove(PREPARED);
                 return true;
             }
             Input::Connection(_, ConnEvent::Message(slot)) | Input::Admin(slot) => {

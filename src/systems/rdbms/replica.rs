@@ -269,6 +269,7 @@ impl Node {
         if self.standing.source.take().is_some() {
             let (resource, position) = (self.options.resource, Position(self.received()));
             ctx.note(Fact::CopyPromoted { resource, position });
+            self.wait_for_nobody_yet(ctx);
         }
         self.apply_next(ctx);
     }

@@ -362,9 +362,12 @@ impl Node {
                 Packet::Standing(standby, reached) => {
                     self.on_standing(conn, standby.0, reached, ctx);
                 }
-                Packet::Event(event) => self.on_fed(event, ctx),
+                // Not what a source had sent before it was given up.
+                Packet::Event(event) if self.sessions.contains_key(&conn) => {
+                    self.on_fed(event, ctx)
+                }
                 Packet::Backup(asked) => self.on_backup(conn, &asked, ctx),
-                Packet::Handshake | Packet::Reply(_) | Packet::Diverged(_) => {}
+                Packet::Event(_) | Packet::Handshake | Packet::Reply(_) | Packet::Diverged(_) => {}
             },
             ConnEvent::Refused
             | ConnEvent::Unreachable

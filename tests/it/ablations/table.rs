@@ -465,11 +465,11 @@ pub(super) const ABLATIONS: &[Ablation] = &[
     },
     Ablation {
         of: "datanodes: many DataNodes",
-        dropped: "a site takes one copy, however many it stands for",
+        dropped: "a site takes a second copy, which nobody counts",
         file: "src/protocols/namenode/blocks/placement.rs",
-        at: "«here < self.sites[at].nodes as usize»",
-        instead: "here < 1",
-        test: "a_site_of_many_takes_more_than_one_copy",
+        at: "«!chosen.contains(&at)»",
+        instead: "true",
+        test: "a_site_of_many_takes_one_copy",
     },
     Ablation {
         of: "datanodes: placement",

@@ -1556,6 +1556,28 @@ until = "never"
         ..KILLED
     },
     Small {
+        name: "metadata-mixed",
+        horizon: "20s",
+        roles: "database = 1\nmetastore = 1\nstatestored = 1\ncatalogd = 1\nimpalad = 2\n",
+        config: &[("impala", "catalog_topic_mode", "mixed")],
+        load: METADATA,
+        faults: "",
+    },
+    Small {
+        name: "compactions",
+        horizon: "60s",
+        roles: "database = 1\nmetastore = 1\nhive-compactor = 1\n",
+        config: &[("hive", "hive.compactor.check.interval", "2")],
+        load: "[[workload]]\nservice = \"hms-ddl\"\nclients = 1\npace = \"2s\"\n",
+        faults: r#"
+[[fault]]
+kind = "kill"
+target = "hive-compactor"
+on = { note = "compactor/begins" }
+for = "20s"
+"#,
+    },
+    Small {
         name: "metadata-warm",
         horizon: "60s",
         roles: "database = 1\nmetastore = 1\nstatestored = 1\ncatalogd = 2\nimpalad = 2\n",

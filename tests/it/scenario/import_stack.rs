@@ -6,6 +6,7 @@
 
 use proptest::prelude::*;
 
+use hadr::check::{Design, Origin, check};
 use hadr::scenario::import::{Files as Paths, Imported, import};
 use hadr::scenario::{Document, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
@@ -316,4 +317,22 @@ proptest! {
             let _either = import_files(&[("hive-site.xml", HIVE), (name, &text)]);
         }
     }
+}
+
+#[test]
+fn a_group_of_four_is_warned_of_and_one_of_three_is_not() {
+    let words = Vocabulary::of(&Registry::builtin());
+    let warned = ["a:1,b:1,c:1", "a:1,b:1,c:1,d:1"].map(|seeds| {
+        let my_cnf = format!("[mysqld]\ngroup_replication_group_seeds = {seeds}\n");
+        let (imported, scenario) =
+            import_files(&[("hive-site.xml", HIVE), ("my.cnf", &my_cnf)]).expect("it is imported");
+        let design = Design {
+            scenario: &scenario,
+            said: &imported.said,
+            words: &words,
+            origin: Origin::Upstream,
+        };
+        check(&design).findings.iter().any(|found| found.rule.id == "statements/even-group")
+    });
+    assert_eq!(warned, [false, true]);
 }

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::placement::Site;
+use super::placement::{Choice, Draw, Place, Site, racks_of};
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// A DataNode by its place among those that a nameservice has.
@@ -52,6 +52,10 @@ struct Datanode {
     leased: Monotonic,
 }
 
+fn id_of(index: usize) -> DatanodeId {
+    DatanodeId(u16::try_from(index).expect("a scenario is smaller"))
+}
+
 /// All DataNodes of a nameservice.
 #[derive(Clone, Debug)]
 pub struct Datanodes {
@@ -59,6 +63,8 @@ pub struct Datanodes {
     pub sites: Arc<[Site]>,
     options: DatanodeOptions,
     nodes: Vec<Datanode>,
+    /// In how many racks one lives.
+    pub(super) racks: usize,
     lease_last: u64,
 }
 
@@ -76,7 +82,7 @@ impl Datanodes {
             leased: start,
         };
         let nodes = vec![unknown; sites.len()];
-        Datanodes { sites, options, nodes, lease_last: 0 }
+        Datanodes { sites, options, nodes, racks: 0, lease_last: 0 }
     }
 
     /// Every DataNode.
@@ -89,6 +95,42 @@ impl Datanodes {
     pub fn register(&mut self, at: DatanodeId, now: Monotonic) {
         let node = &mut self.nodes[at.index()];
         (node.alive, node.heard, node.reported, node.lease) = (true, now, false, 0);
+        self.count_racks();
+    }
+
+    fn count_racks(&mut self) {
+        let alive = self.nodes.iter().zip(self.sites.iter()).filter(|(node, _)| node.alive);
+        self.racks = racks_of(alive.map(|(_, site)| site));
+    }
+
+    /// `chooseTarget`: up to `count` beside those that `have` a copy and are not `shunned`. If
+    /// too few are found, stale ones will do.
+    pub fn choose(
+        &self,
+        (have, count, writer): (Vec<usize>, usize, Place),
+        shunned: &[DatanodeId],
+        now: Monotonic,
+        draw: Draw<'_>,
+    ) -> Vec<DatanodeId> {
+        let mut found: Vec<usize> = Vec::new();
+        for avoids_stale in [self.options.avoids_stale, false] {
+            let fits = |at: usize| {
+                let at = id_of(at);
+                self.is_alive(at)
+                    && !(shunned.contains(&at) || avoids_stale && self.is_late(at, now))
+            };
+            let choice = Choice { sites: &self.sites, racks: self.racks, fits: &fits };
+            found.extend(choice.more(
+                [&have[..], &found].concat(),
+                count - found.len(),
+                writer,
+                draw,
+            ));
+            if found.len() == count || !avoids_stale {
+                break;
+            }
+        }
+        found.into_iter().map(id_of).collect()
     }
 
     /// Whether it has registered and is not given up.
@@ -100,11 +142,6 @@ impl Datanodes {
     pub fn live(&self) -> u64 {
         let alive = self.nodes.iter().zip(self.sites.iter()).filter(|(node, _)| node.alive);
         alive.map(|(_, site)| u64::from(site.nodes)).sum()
-    }
-
-    /// Whether new data may go there.
-    pub fn takes_data(&self, at: DatanodeId, now: Monotonic) -> bool {
-        self.is_alive(at) && !(self.options.avoids_stale && self.is_late(at, now))
     }
 
     /// `isStale`: it has not been heard for a while.
@@ -135,6 +172,7 @@ impl Datanodes {
             let node = &mut self.nodes[at.index()];
             (node.alive, node.lease) = (false, 0);
         }
+        self.count_racks();
         dead
     }
 

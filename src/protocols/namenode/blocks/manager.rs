@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::super::file_blocks::Allocated;
 use super::super::shared_map::SharedMap;
 use super::datanodes::{DatanodeId, Datanodes};
-use super::placement::{Choice, Draw, Place};
+use super::placement::{Draw, Place};
 use super::redundancy::{Order, Redundancy, RedundancyOptions};
 use super::rules::Rules;
 use super::stored::{BlockId, StoredBlock, StoredBlocks};
@@ -58,8 +58,8 @@ impl Event {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
     Live,
-    /// Its generation stamp is not the block's.
-    Corrupt,
+    /// Its generation stamp, this one, is not the block's.
+    Corrupt(u64),
     /// It is to go.
     Excess,
 }
@@ -159,6 +159,17 @@ impl BlockManager {
         !self.postpones
     }
 
+    /// Whether a report that waits would condemn a copy that counts as a good one.
+    pub fn waits_to_condemn(&self, stored: &StoredBlocks) -> bool {
+        self.queued.values().flatten().any(|(at, event)| {
+            let Event::Has(reported) = *event else { return false };
+            let id = reported.copy.block;
+            stored.get(id).is_some_and(|block| self.is_corrupt(reported, block))
+                && reported.state != ReplicaState::Finalized
+                && self.state_at(id, *at) == Some(State::Live)
+        })
+    }
+
     /// How many reports wait for their edits.
     pub fn postponed(&self) -> usize {
         self.queued.values().map(VecDeque::len).sum()
@@ -209,7 +220,8 @@ impl BlockManager {
                 continue;
             }
             let known = self.replicas.get(copy.block).into_iter().flatten();
-            let mut known = known.filter(|known| known.at == at && known.state != State::Corrupt);
+            let mut known =
+                known.filter(|known| known.at == at && !matches!(known.state, State::Corrupt(_)));
             recount.copies += 1;
             recount.counted += u64::from(known.next().is_some());
         }
@@ -275,12 +287,14 @@ impl BlockManager {
         let mut nodes: Vec<DatanodeId> = self.live(block).chain(writing).collect();
         nodes.sort_unstable();
         nodes.dedup();
+        let is_anywhere = !nodes.is_empty(); // the dead may come back
         nodes.retain(|node| self.datanodes.is_alive(*node));
+        nodes.sort_by_key(|node| std::cmp::Reverse(self.datanodes.heard(*node)));
         let primary = nodes.first().copied();
         if let Some(primary) = primary {
             self.redundancy.recover(primary, Order::Recover { block, generation, nodes });
         }
-        primary.is_some()
+        is_anywhere
     }
 
     fn queue(&mut self, at: DatanodeId, event: Event) {
@@ -345,7 +359,7 @@ impl BlockManager {
     /// copy, anything else once there are enough.
     fn condemn(&mut self, at: DatanodeId, copy: Allocated, stored: &StoredBlocks) {
         let Some(block) = stored.get(copy.block) else { return };
-        self.set(copy.block, Replica { at, state: State::Corrupt });
+        self.set(copy.block, Replica { at, state: State::Corrupt(copy.generation) });
         let all = self.replicas.get(copy.block).map_or(0, Vec::len);
         let (live, wanted) = (self.live(copy.block).count(), usize::from(block.replication));
         let is_old = copy.generation < block.generation;
@@ -398,7 +412,7 @@ impl BlockManager {
     /// `createLocatedBlock`: where a reader is sent; to what is held to be corrupt only if all is.
     pub fn locations(&self, id: BlockId) -> Vec<DatanodeId> {
         let all = self.replicas.get(id).map_or(&[][..], Vec::as_slice);
-        let is_good = |replica: &&Replica| replica.state != State::Corrupt;
+        let is_good = |replica: &&Replica| !matches!(replica.state, State::Corrupt(_));
         let has_good = all.iter().any(|replica| is_good(&replica));
         let shown = all.iter().filter(|replica| !has_good || is_good(replica));
         shown.map(|replica| replica.at).collect()
@@ -419,15 +433,6 @@ impl BlockManager {
         now: Monotonic,
         draw: Draw<'_>,
     ) -> Vec<DatanodeId> {
-        let fits = |at: usize| {
-            let at = id_of(at);
-            self.datanodes.takes_data(at, now) && !excluded.contains(&at)
-        };
-        let choice = Choice { sites: &self.datanodes.sites, fits: &fits };
-        choice.more(Vec::new(), copies, writer, draw).into_iter().map(id_of).collect()
+        self.datanodes.choose((Vec::new(), copies, writer), excluded, now, draw)
     }
-}
-
-pub(super) fn id_of(index: usize) -> DatanodeId {
-    DatanodeId(u16::try_from(index).expect("a scenario is smaller"))
 }

@@ -23,6 +23,11 @@ pub struct Site {
     pub nodes: u32,
 }
 
+/// In how many racks they stand.
+pub fn racks_of<'a>(sites: impl Iterator<Item = &'a Site>) -> usize {
+    sites.map(|site| site.place.rack).collect::<std::collections::BTreeSet<_>>().len()
+}
+
 /// Gives a number below a bound.
 pub type Draw<'a> = &'a mut dyn FnMut(u64) -> u64;
 
@@ -30,6 +35,8 @@ pub type Draw<'a> = &'a mut dyn FnMut(u64) -> u64;
 pub struct Choice<'a> {
     /// All of them.
     pub sites: &'a [Site],
+    /// `getNumOfNonEmptyRacks`: in how many racks one lives.
+    pub racks: usize,
     /// Whether the one at this place may.
     pub fits: &'a dyn Fn(usize) -> bool,
 }
@@ -72,21 +79,17 @@ impl Choice<'_> {
 
     /// `getMaxNodesPerRack`.
     fn in_rack_max(&self, copies: usize) -> usize {
-        let mut racks: Vec<u32> = self.sites.iter().map(|site| site.place.rack).collect();
-        racks.sort_unstable();
-        racks.dedup();
-        if racks.len() <= 1 || copies <= 1 {
+        if self.racks <= 1 || copies <= 1 {
             return copies;
         }
-        let most = (copies - 1) / racks.len() + 2;
+        let most = (copies - 1) / self.racks + 2;
         if most == copies { most - 1 } else { most }
     }
 
     fn has_room(&self, at: usize, chosen: &[usize], in_rack_max: usize) -> bool {
         let rack = self.sites[at].place.rack;
-        let here = chosen.iter().filter(|other| **other == at).count();
         let in_rack = chosen.iter().filter(|other| self.sites[**other].place.rack == rack).count();
-        here < self.sites[at].nodes as usize && in_rack < in_rack_max && (self.fits)(at)
+        !chosen.contains(&at) && in_rack < in_rack_max && (self.fits)(at)
     }
 
     /// One of those who have room, each DataNode as likely as any other.
@@ -127,7 +130,7 @@ mod tests {
         #[test]
         fn three_copies_lie_in_two_racks(words in prop::collection::vec(any::<u64>(), 8)) {
             let sites = sites(&[0, 0, 0, 1, 1, 1, 2, 2, 2]);
-            let choice = Choice { sites: &sites, fits: &|_| true };
+            let choice = Choice { sites: &sites, racks: racks_of(sites.iter()), fits: &|_| true };
             let mut words = words.into_iter();
             let draw = &mut |bound| words.next().unwrap() % bound;
             let writer = Place { host: 4, rack: 1 };
@@ -142,7 +145,8 @@ mod tests {
         fn nobody_unfit_is_chosen(down in prop::collection::btree_set(0_usize..6, 0..6),
                                   word in any::<u64>()) {
             let sites = sites(&[0, 0, 0, 1, 1, 1]);
-            let choice = Choice { sites: &sites, fits: &|at| !down.contains(&at) };
+            let racks = racks_of(sites.iter());
+            let choice = Choice { sites: &sites, racks, fits: &|at| !down.contains(&at) };
             let chosen = choice.more(Vec::new(), 3, Place::default(), &mut |bound| word % bound);
             let up = [0_usize..3, 3..6].map(|rack| rack.filter(|at| !down.contains(at)).count());
             prop_assert!(chosen.iter().all(|at| !down.contains(at)));
@@ -153,17 +157,17 @@ mod tests {
     #[test]
     fn a_lost_copy_is_made_where_the_others_are_not_alone() {
         let sites = sites(&[0, 0, 0, 1, 1, 1]);
-        let choice = Choice { sites: &sites, fits: &|_| true };
+        let choice = Choice { sites: &sites, racks: racks_of(sites.iter()), fits: &|_| true };
         let writer = sites[3].place;
         let chosen = choice.more(vec![3, 4], 1, writer, &mut |_| 0);
         assert_eq!(sites[chosen[0]].place.rack, 0);
     }
 
     #[test]
-    fn a_site_of_many_takes_more_than_one_copy() {
+    fn a_site_of_many_takes_one_copy() {
         let mut sites = sites(&[0, 1]);
         sites[1].nodes = 50;
-        let choice = Choice { sites: &sites, fits: &|_| true };
-        assert_eq!(choice.more(Vec::new(), 3, Place::default(), &mut |_| 0), [0, 1, 1]);
+        let choice = Choice { sites: &sites, racks: racks_of(sites.iter()), fits: &|_| true };
+        assert_eq!(choice.more(Vec::new(), 3, Place::default(), &mut |_| 0), [0, 1]);
     }
 }

@@ -53,6 +53,7 @@ fn two_actives_do_not_remove_the_last_copy_between_them() {
         new.lead(tree.blocks()).unwrap();
         new.care(tree.blocks());
         for manager in [&mut old, &mut new] {
+            manager.work(at(14), tree.blocks(), &mut |_| 0);
             for node in manager.datanodes.all() {
                 orders.extend(manager.orders(node, 0).into_iter().map(|order| (node, order)));
             }

@@ -4,17 +4,19 @@
 //! Never here: reports (`manager`), who is next (`needed`), how a copy travels.
 //! Modelled on: Hadoop `PendingReconstructionBlocks`, `InvalidateBlocks`,
 //! `BlockManager.computeDatanodeWork`, `processExtraRedundancyBlock` (3.4.1).
-//! Left out: `dfs.namenode.invalidate.work.pct.per.iteration`: deletions go with a heartbeat.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::super::file_blocks::Allocated;
 use super::datanodes::DatanodeId;
-use super::manager::{BlockManager, State, id_of};
+use super::manager::{BlockManager, State};
 use super::needed::{Needed, ONE_COPY};
-use super::placement::{Choice, Draw};
+use super::placement::Draw;
 use super::stored::{BlockId, StoredBlock, StoredBlocks};
 use crate::engine::time::{Monotonic, SimDuration};
+
+/// `dfs.namenode.invalidate.work.pct.per.iteration`, as shipped.
+const INVALIDATE_WORK_PERCENT: usize = 32;
 
 /// How fast copies are made and removed.
 #[derive(Clone, Copy, Debug)]
@@ -67,6 +69,8 @@ pub(super) struct Redundancy {
     /// By DataNode.
     copies: Vec<VecDeque<(BlockId, DatanodeId)>>,
     deletions: Vec<BTreeMap<BlockId, u64>>,
+    /// `InvalidateBlocks`: what becomes a deletion when a round gets to its DataNode.
+    invalidated: BTreeMap<DatanodeId, BTreeMap<BlockId, u64>>,
     recoveries: BTreeMap<DatanodeId, Vec<Order>>,
     /// What the last rounds did beyond their share: a group of blocks is copied whole.
     overdrawn: u64,
@@ -81,6 +85,7 @@ impl Redundancy {
             pending: BTreeMap::new(),
             postponed: BTreeSet::new(),
             copies: vec![VecDeque::new(); datanodes],
+            invalidated: BTreeMap::new(),
             deletions: vec![BTreeMap::new(); datanodes],
             recoveries: BTreeMap::new(),
             overdrawn: 0,
@@ -94,7 +99,19 @@ impl Redundancy {
 
     pub(super) fn delete(&mut self, at: DatanodeId, copy: Allocated) {
         if self.cares {
-            self.deletions[at.index()].insert(copy.block, copy.generation);
+            self.invalidated.entry(at).or_default().insert(copy.block, copy.generation);
+        }
+    }
+
+    /// `computeInvalidateWork`: a round gets to some DataNodes, drawn among those that have any.
+    fn order_deletions(&mut self, draw: Draw<'_>) {
+        for _ in 0..(self.deletions.len() * INVALIDATE_WORK_PERCENT).div_ceil(100) {
+            if self.invalidated.is_empty() {
+                return;
+            }
+            let nth = usize::try_from(draw(self.invalidated.len() as u64)).expect("below a length");
+            let at = *self.invalidated.keys().nth(nth).expect("below its length");
+            self.deletions[at.index()].extend(self.invalidated.remove(&at).unwrap_or_default());
         }
     }
 
@@ -118,6 +135,7 @@ impl Redundancy {
     pub(super) fn forget_datanode(&mut self, at: DatanodeId) {
         self.copies[at.index()].clear();
         self.deletions[at.index()].clear();
+        self.invalidated.remove(&at);
     }
 
     /// A copy that was ordered is there.
@@ -161,7 +179,7 @@ impl BlockManager {
     fn is_well_placed(&self, live: &[DatanodeId], wanted: usize) -> bool {
         let rack = |at: &DatanodeId| self.datanodes.sites[at.index()].place.rack;
         let first = live.first().map(rack);
-        let one_rack = self.datanodes.sites.iter().all(|site| Some(site.place.rack) == first);
+        let one_rack = self.datanodes.racks <= 1;
         wanted <= 1 || one_rack || live.iter().any(|at| Some(rack(at)) != first)
     }
 
@@ -210,8 +228,11 @@ impl BlockManager {
     /// `invalidateCorruptReplicas`.
     fn remove_corrupt(&mut self, copy: Allocated) {
         let Some(replicas) = self.replicas.get_mut(copy.block) else { return };
-        let corrupt = replicas.extract_if(.., |replica| replica.state == State::Corrupt);
-        corrupt.for_each(|replica| self.redundancy.delete(replica.at, copy));
+        replicas.retain(|replica| {
+            let State::Corrupt(generation) = replica.state else { return true };
+            self.redundancy.delete(replica.at, Allocated { generation, ..copy });
+            false
+        });
     }
 
     /// A copy too many is to go. It is known until its DataNode says that it is gone.
@@ -256,6 +277,7 @@ impl BlockManager {
             }
         }
         self.redundancy.overdrawn = looked_at.saturating_sub(share);
+        self.redundancy.order_deletions(draw);
         copied
     }
 
@@ -279,12 +301,9 @@ impl BlockManager {
         let pending = self.redundancy.pending(id);
         let holders = self.replicas.get(id).into_iter().flatten().map(|replica| replica.at.index());
         let holders: Vec<usize> = holders.collect();
-        let takes = |at| self.datanodes.takes_data(at, now) && !pending.contains(&at);
-        let fits = |at: usize| takes(id_of(at));
-        let choice = Choice { sites: &self.datanodes.sites, fits: &fits };
         let writer = self.datanodes.sites[source.index()].place;
-        let target = choice.more(holders, 1, writer, draw);
-        let Some(target) = target.first().map(|at| id_of(*at)) else { return false };
+        let target = self.datanodes.choose((holders, 1, writer), pending, now, draw);
+        let Some(target) = target.first().copied() else { return false };
         debug_assert!(block.complete, "only those are looked at");
         self.redundancy.copies[source.index()].push_back((id, target));
         let (targets, since) = self.redundancy.pending.entry(id).or_insert((Vec::new(), now));

@@ -62,10 +62,14 @@ impl Spread {
             };
             [first, second, third]
         };
-        let mut chosen: Vec<usize> = chosen.into_iter().map(|node| self.nodes[node]).collect();
-        chosen.sort_unstable();
-        chosen.dedup();
-        chosen
+        // A process has one copy, for however many it stands: the next one takes another.
+        let mut processes: Vec<usize> = Vec::new();
+        for node in chosen {
+            let mut from_there = self.nodes[node..].iter().chain(&self.nodes[..node]);
+            processes.extend(from_there.find(|process| !processes.contains(process)));
+        }
+        processes.sort_unstable();
+        processes
     }
 
     fn rack_of(&self, node: usize) -> (usize, usize) {
@@ -105,6 +109,8 @@ mod tests {
         assert!((0..500).all(|group| one_rack.of(group).len() == 3));
         assert_eq!(Spread::over(&sites(&[0, 1], 1)).of(7), [0, 1]);
         let crowds = Spread::over(&sites(&[0, 1], 50));
-        assert_eq!(crowds.of(7), [0, 1], "two copies are in one crowd");
+        assert_eq!(crowds.of(7), [0, 1], "a crowd has one copy");
+        let many = Spread::over(&sites(&[0, 0, 1, 1], 50));
+        assert!((0..500).all(|group| many.of(group).len() == 3));
     }
 }

@@ -135,6 +135,11 @@ fn a_new_active_removes_nothing_until_it_has_heard_everybody() {
     manager.lead(tree.blocks()).unwrap();
     manager.care(tree.blocks());
     let orders = |manager: &mut BlockManager| -> Vec<Order> {
+        assert!(
+            manager.datanodes.all().all(|node| manager.orders(node, 0).is_empty()),
+            "by rounds"
+        );
+        manager.work(at(3), tree.blocks(), &mut |_| 0);
         manager.datanodes.all().flat_map(|node| manager.orders(node, 0)).collect()
     };
     assert_eq!(orders(&mut manager), [], "four copies, but who knows");

@@ -166,6 +166,8 @@ pub enum Data {
         block: PoolBlock,
         /// An older copy will not do.
         generation: u64,
+        /// So many bytes the reader has. Asking again stands for TCP's window, which opens.
+        offset: u64,
     },
     /// What was asked for.
     Content {
@@ -173,6 +175,8 @@ pub enum Data {
         content: Option<ContentHash>,
         /// How much.
         bytes: u32,
+        /// Whether the block goes on.
+        more: bool,
     },
 }
 

@@ -13,7 +13,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::dice;
 use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
-use crate::engine::process::Tag;
+use crate::engine::process::{Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::history::Fact;
 use crate::systems::hdfs::api::data_transfer::{Allocated, PoolBlock};
@@ -54,6 +54,8 @@ pub(super) struct Actor {
     report_due: bool,
     reported: bool,
     lease: u64,
+    /// Of the next full report.
+    report: Timer,
     /// What the NameNode said last of itself.
     is_active: bool,
     events: Vec<Event>,
@@ -76,6 +78,7 @@ impl Actor {
             report_due: true,
             reported: false,
             lease: 0,
+            report: Timer::NONE,
             is_active: false,
             events: Vec::new(),
             recovered: Vec::new(),
@@ -204,7 +207,8 @@ impl Node {
                 } else {
                     uniform(SimDuration::ZERO, whole, ctx.dice(FIRST_REPORT, number).first())
                 };
-                ctx.arm(pause, Tag::with(tags::REPORT, number));
+                ctx.cancel(actor.report);
+                actor.report = ctx.arm(pause, Tag::with(tags::REPORT, number));
             }
             (
                 Asked::Events(_) | Asked::Recovered | Asked::Heartbeat | Asked::ExtraReport,

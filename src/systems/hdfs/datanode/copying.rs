@@ -43,7 +43,7 @@ impl Node {
         }
         let number = self.next();
         let conn = ctx.connect::<DataTransfer>(to, DATA_PORT);
-        let limit = ctx.arm(self.options.write_timeout, Tag::with(tags::COPY, number));
+        let limit = ctx.arm(self.options.socket_timeout, Tag::with(tags::COPY, number));
         self.copying.push(Copying { number, block, to, conn, flow: None, limit, asked_by });
     }
 
@@ -90,6 +90,9 @@ impl Node {
         let targets = Nodes::default();
         let write = WriteBlock { block, generation, content, bytes, blocks, stage, targets };
         ctx.send::<DataTransfer>(conn, Data::Write(write));
+        ctx.cancel(self.copying[at].limit);
+        let limit = self.options.write_timeout.times(u64::from(write.blocks.max(1)));
+        self.copying[at].limit = ctx.arm(limit, Tag::with(tags::COPY, self.copying[at].number));
         if asked_by.is_some() {
             let bytes = u32::try_from(so_far).unwrap_or(u32::MAX);
             let all = Data::Packet { number: next, bytes, last: true };
@@ -100,9 +103,6 @@ impl Node {
         let beat = self.options.heartbeat.as_millis().max(1);
         let rate = (one * self.options.stands_for).saturating_mul(1_000) / beat;
         let rate = (1 < write.blocks).then(|| rate.max(1));
-        ctx.cancel(self.copying[at].limit);
-        let limit = self.options.write_timeout.times(u64::from(write.blocks.max(1)));
-        self.copying[at].limit = ctx.arm(limit, Tag::with(tags::COPY, self.copying[at].number));
         self.copying[at].flow = Some(ctx.start_flow(to, write.bytes.max(1), rate));
     }
 

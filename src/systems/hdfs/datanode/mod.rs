@@ -36,6 +36,10 @@ use crate::systems::Inspection;
 
 const WAKE: dice::Purpose = dice::Purpose::named("datanode/report-wake");
 
+/// So much of a block is on its way to a reader at a time (`tcp_wmem`): a reader's time-out is for
+/// silence, not for the whole block.
+const WINDOW_BYTES: u64 = 4 << 20;
+
 /// A DataNode.
 #[derive(Clone)]
 pub struct DataNode {
@@ -57,7 +61,7 @@ struct Node {
     copying: Vec<Copying>,
     recovering: Vec<Recovering>,
     /// Readers, until the disk has answered.
-    readers: BTreeMap<u64, (Conn, PoolBlock)>,
+    readers: BTreeMap<u64, (Conn, PoolBlock, u64)>,
     /// Counts what waits for a timer or a disk.
     last: u64,
 }
@@ -134,7 +138,9 @@ impl Node {
                 }
             },
             Input::Disk(Tag { kind: tags::READ, arg }, outcome) => self.on_read(arg, outcome, ctx),
-            Input::Disk(Tag { kind: tags::SYNCED, arg }, _) => self.on_synced(arg, ctx),
+            Input::Disk(Tag { kind: tags::SYNCED, arg }, outcome) => {
+                self.on_synced(arg, outcome, ctx)
+            }
             Input::Flow(flow, progress) => self.on_copied(flow, progress, ctx),
             Input::Disk(..) | Input::Started | Input::Granted(_) | Input::Admin(_) => {}
         }
@@ -156,7 +162,9 @@ impl Node {
                     self.on_packet(conn, (number, bytes, last), ctx);
                 }
                 Data::Transfer { block, to } => self.copy((block, to), Some(conn), ctx),
-                Data::Read { block, generation } => self.read(conn, (block, generation), ctx),
+                Data::Read { block, generation, offset } => {
+                    self.read(conn, (block, generation), offset, ctx)
+                }
                 Data::SetUp { .. } | Data::Ack { .. } | Data::Content { .. } => {}
             },
             ConnEvent::Closed | ConnEvent::Reset | ConnEvent::TimedOut | ConnEvent::Unreachable => {
@@ -170,20 +178,30 @@ impl Node {
     }
 
     /// `OP_READ_BLOCK`. A copy that is older than what is asked for stays where it is.
-    fn read(&mut self, conn: Conn, (block, generation): (PoolBlock, u64), ctx: &mut Ctx<'_>) {
+    fn read(
+        &mut self,
+        conn: Conn,
+        (block, generation): (PoolBlock, u64),
+        offset: u64,
+        ctx: &mut Ctx<'_>,
+    ) {
         let known = self.replicas.get(block);
         if known.is_some_and(|replica| replica.generation < generation) {
-            return ctx.send::<DataTransfer>(conn, Data::Content { content: None, bytes: 0 });
+            return ctx.send::<DataTransfer>(
+                conn,
+                Data::Content { content: None, bytes: 0, more: false },
+            );
         }
-        let bytes = known.map_or(0, |replica| replica.bytes);
+        let bytes =
+            known.map_or(0, |replica| replica.bytes.saturating_sub(offset).min(WINDOW_BYTES));
         let number = self.next();
-        self.readers.insert(number, (conn, block));
+        self.readers.insert(number, (conn, block, offset));
         ctx.read(bytes, Tag::with(tags::READ, number));
     }
 
     /// A copy that cannot be read is one less; the NameNode hears of it.
     fn on_read(&mut self, number: u64, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
-        let Some((conn, block)) = self.readers.remove(&number) else { return };
+        let Some((conn, block, offset)) = self.readers.remove(&number) else { return };
         let known = self.replicas.get(block);
         let replica = known.filter(|replica| {
             outcome == DiskOutcome::Done && self.replicas.is_readable(block, *replica, ctx)
@@ -191,9 +209,10 @@ impl Node {
         if known.is_some() && replica.is_none() {
             self.remove(block, ctx);
         }
-        let bytes = replica.map_or(0, |replica| u32::try_from(replica.bytes).unwrap_or(u32::MAX));
+        let left = replica.map_or(0, |replica| replica.bytes.saturating_sub(offset));
+        let bytes = u32::try_from(left.min(WINDOW_BYTES)).expect("a window is small");
         let content = replica.map(|replica| replica.content);
-        ctx.send::<DataTransfer>(conn, Data::Content { content, bytes });
+        ctx.send::<DataTransfer>(conn, Data::Content { content, bytes, more: WINDOW_BYTES < left });
     }
 
     /// `notifyNamenodeDeletedBlock`: told with the next heartbeat.

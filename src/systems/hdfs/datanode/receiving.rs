@@ -9,7 +9,7 @@ use super::replicas::{Replica, Replicas};
 use super::{Node, tags};
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
+use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::systems::hdfs::api::data_transfer::{
     Allocated, DATA_PORT, Data, DataTransfer, READ_TIMEOUT_EXTENSION_MS, Stage, WriteBlock,
@@ -127,6 +127,9 @@ impl Node {
         let receiver = &self.receivers[&conn];
         let WriteBlock { block, generation, content, bytes, blocks, stage, .. } = receiver.write;
         let number = receiver.number;
+        if !ctx.has_room() {
+            return self.break_off(conn, ctx);
+        }
         // A copy of what is still being written waits for the rest of it.
         if stage != Stage::CopyOpen {
             let whole = Replica { generation, content, bytes, blocks };
@@ -143,11 +146,20 @@ impl Node {
     }
 
     /// `dfs.datanode.synconclose`: only now it is told.
-    pub(super) fn on_synced(&mut self, number: u64, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_synced(&mut self, number: u64, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
         let Some(conn) = self.receiver(number) else { return };
+        if outcome == DiskOutcome::Failed {
+            return self.break_off(conn, ctx);
+        }
         let WriteBlock { block, generation, .. } = self.receivers[&conn].write;
         self.has_received(block, generation, ctx);
         self.answer_end(conn, ctx);
+    }
+
+    /// An `IOException` of its disk: whoever sends hears the connection end.
+    fn break_off(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
+        self.stop_receiving(conn, ctx);
+        ctx.close(conn);
     }
 
     fn answer_end(&self, conn: Conn, ctx: &mut Ctx<'_>) {

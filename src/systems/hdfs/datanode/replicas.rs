@@ -184,7 +184,8 @@ impl Replicas {
         self.open.remove(&block);
         self.left_open.remove(&block);
         self.finished.remove(&block);
-        if is_there {
+        // Written into a full disk, the entry would take later ones with it.
+        if is_there && ctx.has_room() {
             ctx.append(FILE, Entry { block, step: Step::Removed, is_old: false });
         }
     }

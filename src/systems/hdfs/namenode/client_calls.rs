@@ -184,6 +184,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             let (request, from) = (call.request, call.from);
             ctx.work_on(self.options.costs.read);
             let answer = self.read((request, from), id, ctx);
+            // `checkBlockLocationsInSafeMode`: DataNodes may not have reported yet.
+            if let ClientResponse::Locations(Some(blocks)) = &answer
+                && blocks.iter().any(|block| block.nodes.is_empty())
+                && let Err(refused) = self.check_safe_mode()
+            {
+                return self.end_call(id, Err(refused), ctx);
+            }
             let (resource, term) = (self.setup.resource, self.term);
             let position = Position(self.last_applied);
             ctx.note(Fact::RoleServed { resource, term, position });

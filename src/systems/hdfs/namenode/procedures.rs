@@ -177,7 +177,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 ctx.mark(marks::CAUGHT_UP.mark());
                 let edits = self.loader.take_caught_up();
                 self.say(marks::CAUGHT_UP_NOTE, edits, ctx);
+                ctx.invariant("model/promotion-keeps-good-copies", !self.waits_to_condemn());
                 let outcome = self.lead_blocks();
+                ctx.invariant("model/promotion-needs-no-datanode", outcome == StepOutcome::Done);
                 if outcome == StepOutcome::Done {
                     self.work_on_step(id, costs.clear_queues);
                 } else {

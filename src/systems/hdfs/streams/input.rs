@@ -74,6 +74,8 @@ pub(super) struct InputStream {
     call: Option<CallId>,
     blocks: Vec<LocatedBlock>,
     at: usize,
+    /// Bytes that it has of that block.
+    offset: u64,
     node: ProcessId,
     /// The connection is an earlier reader's: it may be stale, which says nothing of the DataNode.
     is_cached: bool,
@@ -112,6 +114,7 @@ impl InputStream {
             call: None,
             blocks: Vec::new(),
             at: 0,
+            offset: 0,
             node: ProcessId::default(),
             is_cached: false,
             cached_tries: 0,
@@ -211,7 +214,10 @@ impl InputStream {
 
     fn ask(&self, ctx: &mut Ctx<'_>) {
         let LocatedBlock { pool, block, generation, .. } = self.blocks[self.at];
-        self.peer.send(Data::Read { block: PoolBlock { pool, block }, generation }, ctx);
+        self.peer.send(
+            Data::Read { block: PoolBlock { pool, block }, generation, offset: self.offset },
+            ctx,
+        );
     }
 
     /// `refetchLocations`: all DataNodes get another chance.
@@ -234,6 +240,10 @@ impl InputStream {
         match heard {
             Heard::Connected => self.ask(ctx),
             Heard::Said(slot) => match ctx.take::<DataTransfer>(slot) {
+                Data::Content { bytes, more: true, .. } => {
+                    (self.offset, self.is_cached) = (self.offset + u64::from(bytes), false);
+                    self.ask(ctx);
+                }
                 Data::Content { content: Some(content), .. } => self.has_read(content, cache, ctx),
                 Data::Content { content: None, .. } => self.fails(cache, ctx),
                 Data::Write(_)
@@ -253,7 +263,7 @@ impl InputStream {
         if let Some(conn) = self.peer.release(ctx) {
             cache.put(self.node, conn, ctx);
         }
-        self.at += 1;
+        (self.at, self.offset) = (self.at + 1, 0);
         if content != self.wanted.content {
             self.end(Found::Absent, ctx);
         } else if self.at == self.blocks.len() {

@@ -19,7 +19,7 @@ use crate::engine::time::SimDuration;
 use crate::history::ContentHash;
 use crate::systems::MarkSpec;
 use crate::systems::hdfs::api::client_namenode::{
-    ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FilePath, LocatedBlock,
+    ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FilePath, LocatedBlock, NOT_REPLICATED_YET,
 };
 use crate::systems::hdfs::api::data_transfer::{
     Allocated, BlockId, Data, DataTransfer, Nodes, PoolBlock, Stage, WriteBlock,
@@ -38,6 +38,8 @@ const PACKETS_MAX: u64 = 8;
 const PACKET_BYTES: u64 = 65_536;
 /// `dfs.client.pipeline.recovery.max-retries`.
 const RECOVERIES_MAX: u32 = 5;
+/// `dfs.client.block.write.locateFollowingBlock.max.delay.ms`.
+const PAUSE_MAX: SimDuration = SimDuration::from_secs(60);
 /// `addDatanode2ExistingPipeline` tries so many.
 const REPLACEMENTS_MAX: u32 = 3;
 
@@ -82,7 +84,8 @@ pub(super) struct OutputStream {
     tries: u64,
     recoveries: u32,
     replacements: u32,
-    pause: SimDuration,
+    /// How often it has waited for the copies of its last block.
+    pauses: u64,
     /// None: not yet.
     ended: Option<Found>,
 }
@@ -115,7 +118,7 @@ impl OutputStream {
             tries: 0,
             recoveries: 0,
             replacements: 0,
-            pause: options.close_delay,
+            pauses: 0,
             ended: None,
             options: Arc::clone(options),
         }
@@ -173,6 +176,10 @@ impl OutputStream {
             return false;
         }
         self.call = None;
+        if *result == Err(Failure::Remote(RemoteException::Other(NOT_REPLICATED_YET))) {
+            self.pause(ctx);
+            return true;
+        }
         let Ok(response) = result else {
             self.end(false, ctx);
             let taken = Err(Failure::Remote(RemoteException::Other(FILE_ALREADY_EXISTS)));
@@ -207,20 +214,28 @@ impl OutputStream {
             }
             (State::Updating, _) => self.stream(ctx),
             (State::Completing, ClientResponse::Done(true)) => self.end(true, ctx),
-            (State::Completing, _) if self.tries < self.options.close_retries => {
-                self.tries += 1;
-                ctx.arm(self.pause, Tag::with(PAUSE, self.number));
-                self.pause = self.pause.times(2);
-            }
+            (State::Completing, _) => self.pause(ctx),
             _ => self.end(false, ctx),
         }
         true
     }
 
-    /// `completeFile`: the last block had too few copies a moment ago.
+    /// `completeFile`, `addBlock`: the last block has too few copies yet.
+    fn pause(&mut self, ctx: &mut Ctx<'_>) {
+        if self.options.close_retries <= self.pauses {
+            return self.end(false, ctx);
+        }
+        let pause = self.options.close_delay.times(1 << self.pauses.min(16)).min(PAUSE_MAX);
+        self.pauses += 1;
+        ctx.arm(pause, Tag::with(PAUSE, self.number));
+    }
+
+    /// It asks again.
     pub(super) fn on_pause_over(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
-        if self.ended.is_none() {
-            self.complete(namenodes, ctx);
+        match self.ended {
+            None if self.state == State::Allocating => self.allocate(namenodes, ctx),
+            None => self.complete(namenodes, ctx),
+            Some(_) => {}
         }
     }
 
@@ -350,7 +365,7 @@ impl OutputStream {
         self.peer.close(ctx);
         self.bytes_left -= self.block_bytes();
         self.previous = Some(self.block.block);
-        self.tries = 0;
+        (self.tries, self.pauses) = (0, 0);
         if self.bytes_left == 0 {
             self.complete(namenodes, ctx);
         } else {

@@ -7,7 +7,7 @@
 //! Left out: events that the Metastore has cleaned before anybody read them; the executors that
 //! apply events side by side: a table that has to be loaded again waits like any other.
 
-use super::super::api::{CatalogMessage, CatalogService};
+use super::super::api::{CatalogMessage, CatalogService, Known};
 use super::threads::Work;
 use super::{Catalogd, LOADED, POLL, Standing, version};
 use crate::engine::ctx::Ctx;
@@ -37,6 +37,12 @@ impl Catalogd {
                         continue;
                     }
                 },
+                CatalogMessage::PrioritizeLoad(name) => {
+                    if self.metadata.definition(name).is_none() && !self.is_loading(name) {
+                        self.wants(name);
+                    }
+                    CatalogMessage::Done(reset, HmsResponse::Done)
+                }
                 CatalogMessage::ExecDdl(..)
                 | CatalogMessage::ResetMetadata
                 | CatalogMessage::Done(..)
@@ -87,6 +93,8 @@ impl Catalogd {
             return;
         }
         self.threads.free(thread);
+        // `invalidate_metadata_on_event_processing_failure`
+        let was_loaded = self.metadata.invalidate(name);
         let answer = match reply {
             Some(HmsResponse::NoSuchObject) => {
                 self.metadata.load(name, None);
@@ -94,6 +102,9 @@ impl Catalogd {
             }
             _ => CatalogMessage::Failed,
         };
+        if was_loaded || self.options.is_full {
+            self.subscriber.topic.publish((name, Known::Failed), version(ctx));
+        }
         self.answer(name, &answer, ctx);
     }
 
@@ -102,7 +113,7 @@ impl Catalogd {
         let Some(Work::Load(name)) = self.threads.free(thread) else { return };
         let Some(definition) = self.definitions.remove(&thread) else { return };
         self.metadata.load(name, Some(definition));
-        self.subscriber.topic.publish(name, version(ctx));
+        self.subscriber.topic.publish((name, Known::Loaded(definition)), version(ctx));
         let reset = self.subscriber.topic.reset();
         let answer = CatalogMessage::Done(reset, HmsResponse::Table(definition));
         self.answer(name, &answer, ctx);

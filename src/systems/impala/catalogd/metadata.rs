@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::super::topic::Topic;
+use super::super::topic::{Known, Topic};
 use crate::systems::hms::api::TableName;
 
 /// The cache.
@@ -51,6 +51,18 @@ impl Metadata {
         self.loaded.get(&name).copied()
     }
 
+    /// All that it knows.
+    pub(super) fn publish(&self, topic: &mut Topic) {
+        for (&database, tables) in &self.names {
+            for &table in tables.iter() {
+                topic.publish((TableName { database, table }, Known::Name), 0);
+            }
+        }
+        for (name, definition) in &self.loaded {
+            topic.publish((*name, Known::Loaded(*definition)), 0);
+        }
+    }
+
     /// A table was loaded; none: the Metastore does not have it.
     pub(super) fn load(&mut self, name: TableName, definition: Option<u64>) {
         match definition {
@@ -66,11 +78,17 @@ impl Metadata {
         }
     }
 
+    /// It is loaded when somebody needs it next; whether it was.
+    pub(super) fn invalidate(&mut self, name: TableName) -> bool {
+        self.loaded.remove(&name).is_some()
+    }
+
     /// A statement of this catalogd has made a table.
     pub(super) fn make(&mut self, name: TableName, topic: &mut Topic, version: u64) {
         self.insert(name);
         self.own.insert(name);
-        topic.publish(name, version);
+        self.invalidate(name);
+        topic.publish((name, Known::Name), version);
     }
 
     /// An event: somebody has made or changed a table. Whether it must be loaded again.
@@ -87,7 +105,7 @@ impl Metadata {
         }
         if !self.has(name) {
             self.insert(name);
-            topic.publish(name, version);
+            topic.publish((name, Known::Name), version);
         }
         is_loading || self.loaded.contains_key(&name)
     }
@@ -114,7 +132,10 @@ mod tests {
         assert_eq!(reloads, [true, false, false, false, false]);
         assert_eq!(metadata.synced, Some(12));
         // The own table and the new one; loaded ones are told when they are loaded again.
-        assert_eq!(topic.after(0).tables, [(1, table(3)), (2, table(4))]);
+        assert_eq!(
+            topic.after(0).tables,
+            [(1, (table(3), Known::Name)), (2, (table(4), Known::Name))]
+        );
         assert!(metadata.has(table(4)) && !metadata.has(table(5)));
     }
 }

@@ -15,6 +15,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService};
 use super::subscriber::Subscriber;
 use super::system::{CATALOG_ACTIVE, CAUGHT_UP, RESET};
+use super::topic::Topic;
 use crate::clients::metastore::{Called, MetaStoreOptions};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
@@ -50,6 +51,8 @@ pub(super) struct Options {
     pub resets: bool,
     /// `catalogd_ha_failover_catchup_timeout_s`
     pub catch_up: SimDuration,
+    /// `catalog_topic_mode` is full or mixed.
+    pub is_full: bool,
     pub metastore: MetaStoreOptions,
     pub rules: Rules,
 }
@@ -142,7 +145,13 @@ impl Catalogd {
                 let term = Term(u64::from(ctx.starts()) << 32 | self.terms);
                 self.standing = Standing::Prepares(term);
                 ctx.note(Fact::RoleClaimed { resource, role, term });
-                self.subscriber.publish_all(version(ctx));
+                // Who keeps all tables would believe what a reset is about to replace.
+                if self.options.is_full && !self.is_warm() {
+                    self.subscriber.topic = Topic::default();
+                } else {
+                    self.begin_topic(ctx);
+                }
+                self.subscriber.publish_all();
                 self.prepare(stood_by.is_some(), ctx);
             }
             Standing::Prepares(term) | Standing::Serves(term) if !is_active => {
@@ -156,6 +165,18 @@ impl Catalogd {
         if self.standing == Standing::Standby && is_told && self.stands_by.is_none() {
             self.stands_by = Some(term);
             ctx.note(Fact::RoleClaimed { resource, role: Role::Standby, term });
+        }
+    }
+
+    /// Whether it keeps what it knows when it becomes active.
+    const fn is_warm(&self) -> bool {
+        !self.options.resets && !self.options.poll.is_zero() && self.metadata.synced.is_some()
+    }
+
+    fn begin_topic(&mut self, ctx: &Ctx<'_>) {
+        self.subscriber.topic.begin(version(ctx));
+        if self.options.is_full {
+            self.metadata.publish(&mut self.subscriber.topic);
         }
     }
 
@@ -174,8 +195,7 @@ impl Catalogd {
     /// It has become active: what it knows is void, or `WaitUntilHmsEventsSynced`. Nobody has
     /// shown anything newer before the first one is.
     fn prepare(&mut self, is_failover: bool, ctx: &mut Ctx<'_>) {
-        let is_warm = !self.options.resets && !self.options.poll.is_zero();
-        if !is_warm || self.metadata.synced.is_none() {
+        if !self.is_warm() {
             self.reset(ctx);
         } else if is_failover && self.options.rules.catches_up {
             self.awaited = u64::MAX;
@@ -225,7 +245,7 @@ impl Catalogd {
         self.metadata = Metadata::of(tables.into_iter(), event);
         self.awaited = 0;
         self.to_load.extend(self.threads.loads()); // they may be older than the list
-        self.subscriber.topic.begin(version(ctx));
+        self.begin_topic(ctx);
         for conn in std::mem::take(&mut self.invalidates) {
             let done = CatalogMessage::Done(self.subscriber.topic.reset(), HmsResponse::Done);
             ctx.send::<CatalogService>(conn, done);
@@ -330,7 +350,9 @@ impl Catalogd {
             CatalogMessage::ExecDdl(..) | CatalogMessage::ResetMetadata => {
                 self.waiting.push_back((conn, message));
             }
-            CatalogMessage::GetTables(_) | CatalogMessage::GetTable(_) => {
+            CatalogMessage::GetTables(_)
+            | CatalogMessage::GetTable(_)
+            | CatalogMessage::PrioritizeLoad(_) => {
                 self.fetches.push_back((conn, message));
             }
             CatalogMessage::Done(..)

@@ -67,8 +67,19 @@ impl Statestored {
         };
         match called {
             Called::Answer(SubscriberMessage::HasCatalog { version, published, delta }) => {
-                subscriber.catalog = *version;
-                if self.catalog.last() < *published {
+                let is_of_another = !subscriber.is_catalogd && self.catalog.last() < *version;
+                subscriber.catalog = if is_of_another { 0 } else { *version };
+                // Versions are times here: the clock of another catalogd may be behind.
+                let is_active =
+                    self.catalogds.active().is_some_and(|(active, _)| active == subscriber.process);
+                let is_newer = self.catalog.last() < *published;
+                if is_active
+                    && delta.reset != 0
+                    && (is_newer || delta.reset != self.catalog.reset())
+                {
+                    if !is_newer {
+                        self.subscribers.values_mut().for_each(|other| other.catalog = 0);
+                    }
                     self.catalog.take(*published, delta);
                     for other in self.subscribers.keys().copied().collect::<Vec<_>>() {
                         self.await_topic(other, ctx);

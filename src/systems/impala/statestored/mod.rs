@@ -248,7 +248,13 @@ impl Statestored {
             is_member: self.members.get(&subscriber.process) == Some(&registration),
         });
         shared.keep(registration, kept, ctx);
-        shared.keep_catalogd(self.catalogds.active(), ctx);
+        self.keep_catalogd(ctx);
+    }
+
+    fn keep_catalogd(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(shared) = &mut self.shared {
+            shared.keep_catalogd(self.catalogds.active(), ctx);
+        }
     }
 
     fn register(&mut self, conn: Conn, process: ProcessId, is_catalogd: bool, ctx: &mut Ctx<'_>) {
@@ -377,6 +383,7 @@ impl Statestored {
                 let is_catalogd = subscriber.is_catalogd;
                 self.unregister(one, ctx);
                 if is_catalogd && self.catalogds.unregister(process) {
+                    self.keep_catalogd(ctx);
                     self.tell_of_catalogd();
                 }
                 return;
@@ -491,6 +498,7 @@ impl Statestored {
             }
             CATALOGD_WAIT => {
                 if self.catalogds.check(ctx.now().monotonic) {
+                    self.keep_catalogd(ctx);
                     self.tell_of_catalogd();
                 }
             }

@@ -11,7 +11,6 @@ use crate::engine::ctx::Ctx;
 use crate::engine::dice;
 use crate::engine::id::ProcessId;
 use crate::protocols::namenode::blocks::datanodes::DatanodeId;
-use crate::protocols::namenode::blocks::placement::Choice;
 use crate::protocols::namenode::blocks::stored::BlockId;
 use crate::protocols::namenode::leases::Holder;
 use crate::protocols::namenode::namespace::{Change, Inode, Kind, Name, Namespace};
@@ -116,15 +115,14 @@ impl Blocks {
     ) -> Nodes {
         let index = |process| self.id_of(process).map(DatanodeId::index);
         let chosen: Vec<usize> = existing.iter().filter_map(index).collect();
-        let excluded: Vec<usize> = excluded.iter().filter_map(index).collect();
+        let excluded: Vec<DatanodeId> =
+            excluded.iter().filter_map(|process| self.id_of(process)).collect();
         let (now, writer) =
             (ctx.now().monotonic, self.place_of(existing.iter().next().unwrap_or_default()));
         let datanodes = &self.manager.datanodes;
-        let ids: Vec<DatanodeId> = datanodes.all().collect();
-        let fits = |at: usize| datanodes.takes_data(ids[at], now) && !excluded.contains(&at);
-        let choice = Choice { sites: &datanodes.sites, fits: &fits };
-        let more = choice.more(chosen, 1, writer, &mut draws(&mut self.draws, ctx));
-        more.into_iter().map(|at| self.process_of(ids[at])).collect()
+        let more =
+            datanodes.choose((chosen, 1, writer), &excluded, now, &mut draws(&mut self.draws, ctx));
+        more.into_iter().map(|at| self.process_of(at)).collect()
     }
 
     /// `renewLease`.

@@ -145,7 +145,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 }
             }
             DatanodeRequest::BlockReport { lease, all } => {
-                ctx.work_on(blocks.work_of(all.len()));
+                let copies = all
+                    .iter()
+                    .map(|one| stored.get(one.copy.block).map_or(1, |group| group.blocks as usize));
+                // Those whom a process stands for report together at a start, and later one by one.
+                let many = blocks.manager.datanodes.sites[from.index()].nodes.max(1) as usize;
+                let share = if self.safe_mode.is_on() { 1 } else { many };
+                ctx.work_on(blocks.work_of(copies.sum::<usize>() / share));
                 // Who was asked for it by hand has told all before.
                 let is_first = lease != 0 && !blocks.manager.datanodes.has_reported(from);
                 let recount = blocks.manager.report(from, &all, stored);

@@ -49,6 +49,8 @@ pub(super) struct Blocks {
     draws: u64,
     /// Whether copies were lacking after the last round.
     lacked: bool,
+    /// When the timer of the next look for dead DataNodes was armed.
+    looked: Monotonic,
 }
 
 impl Blocks {
@@ -66,6 +68,7 @@ impl Blocks {
             ids,
             draws: 0,
             lacked: false,
+            looked: Monotonic::from_nanos(0),
             setup,
             options,
         }
@@ -95,7 +98,8 @@ fn draws(first: &mut u64, ctx: &Ctx<'_>) -> impl FnMut(u64) -> u64 {
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// Edits have been loaded at a start: from here on DataNodes are heard.
     pub(super) fn start_blocks(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(blocks) = &self.blocks {
+        if let Some(blocks) = &mut self.blocks {
+            blocks.looked = ctx.now().monotonic;
             let ticks = blocks.options.recheck.as_nanos() / HEARTBEAT_TICK.as_nanos() + 1;
             ctx.arm_quietly(HEARTBEAT_TICK.times(ticks), Tag::new(tags::HEARTBEAT_CHECK));
         }
@@ -126,6 +130,12 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         for id in touched {
             blocks.manager.applied(id, now, self.namespace.blocks());
         }
+    }
+
+    /// Whether a promotion would believe old news of an unfinished copy that is whole by now.
+    pub(super) fn waits_to_condemn(&self) -> bool {
+        let stored = self.namespace.blocks();
+        self.blocks.as_ref().is_some_and(|blocks| blocks.manager.waits_to_condemn(stored))
     }
 
     /// Part of a promotion: the catch-up is over.
@@ -173,10 +183,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// `HeartbeatManager.heartbeatCheck`.
     pub(super) fn on_heartbeat_check(&mut self, ctx: &mut Ctx<'_>) {
-        self.start_blocks(ctx);
-        let is_starting = self.safe_mode.is_on();
-        let Some(blocks) = self.blocks.as_mut().filter(|_| !is_starting) else { return };
         let now = ctx.now().monotonic;
+        // `shouldAbortHeartbeatCheck`: it was the NameNode that stood still.
+        let paused = |blocks: &Blocks| {
+            blocks.options.recheck.times(2) + HEARTBEAT_TICK < now.since(blocks.looked)
+        };
+        let skips = self.safe_mode.is_on() || self.blocks.as_ref().is_some_and(paused);
+        self.start_blocks(ctx);
+        let Some(blocks) = self.blocks.as_mut().filter(|_| !skips) else { return };
         for (dead, lost) in blocks.manager.expire(now, self.namespace.blocks()) {
             let (_, missing) = blocks.manager.lacking(self.namespace.blocks());
             let datanode = u64::from(blocks.process_of(dead).0);

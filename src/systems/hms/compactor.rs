@@ -1,0 +1,110 @@
+//! Compactor: a worker in a `HiveServer2`, which merges files when a Metastore gives it some.
+//!
+//! Here: asking, the job, saying that it is done.
+//! Never here: whose turn it is (`compaction_queue`).
+//! Modelled on: Hive 4.0.1 `compactor.Worker`, with `hive.metastore.runworker.in = hs2`.
+//! Left out: the job's files and its transaction; longer sleeps after errors; `mark_failed`.
+
+use super::api::{CompactionRequest, HmsRequest, HmsResponse, TxnRequest};
+use super::client::LIBRARY;
+use super::keys;
+use crate::clients::metastore::{MetaStoreClient, MetaStoreOptions};
+use crate::engine::ctx::Ctx;
+use crate::engine::id::HostId;
+use crate::engine::process::{ConnEvent, Input, Process, Tag};
+use crate::engine::time::SimDuration;
+use crate::history::{Fact, Position, ResourceName};
+use crate::systems::{NoteSpec, Placed};
+
+/// A worker has a job.
+pub(super) const BEGINS: NoteSpec =
+    NoteSpec { name: "compactor/begins", phrase: "begins compaction {0}", headline: false };
+
+const SLEEP: u32 = 1;
+/// Its argument is the compaction.
+const JOB: u32 = 2;
+
+/// A worker.
+#[derive(Clone)]
+pub(super) struct Compactor {
+    metastore: MetaStoreClient,
+    compactions: ResourceName,
+    host: HostId,
+    sleep: SimDuration,
+    job: SimDuration,
+    timeout: SimDuration,
+}
+
+impl Compactor {
+    pub(super) fn new(
+        placed: &Placed,
+        options: MetaStoreOptions,
+        compactions: ResourceName,
+    ) -> Compactor {
+        Compactor {
+            metastore: MetaStoreClient::new(MetaStoreOptions { base_kind: LIBRARY, ..options }),
+            compactions,
+            host: placed.host,
+            sleep: placed.config.get(keys::COMPACTOR_WORKER_SLEEP_TIME),
+            job: placed.config.get(keys::HADR_HIVE_JOB),
+            timeout: placed.config.get(keys::COMPACTOR_WORKER_TIMEOUT),
+        }
+    }
+
+    fn call(&mut self, request: CompactionRequest, ctx: &mut Ctx<'_>) {
+        self.metastore.call(HmsRequest::Txn(TxnRequest::Compaction(request)), ctx);
+    }
+}
+
+impl Process for Compactor {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        match input {
+            Input::Started | Input::Timer(Tag { kind: SLEEP, .. }) => {
+                self.call(CompactionRequest::FindNext(self.host), ctx);
+            }
+            Input::Timer(Tag { kind: JOB, arg: request }) => {
+                // Each job writes a directory of its own; here the time names it.
+                let position = Position(ctx.now().wall.as_nanos() / 1_000);
+                ctx.note(Fact::Executed {
+                    resource: self.compactions,
+                    position,
+                    client: 0,
+                    request,
+                });
+                let id = u32::try_from(request).expect("a compaction");
+                self.call(CompactionRequest::MarkCompacted(id), ctx);
+            }
+            Input::Timer(tag) => {
+                self.metastore.on_timer(tag, ctx);
+            }
+            Input::Connection(conn, event) => {
+                if !self.metastore.on_connection(conn, event, ctx)
+                    && let ConnEvent::Message(slot) = event
+                {
+                    ctx.discard(slot);
+                }
+            }
+            Input::Admin(slot) => ctx.discard(slot),
+            Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
+        }
+        let Some(called) = self.metastore.ended() else { return };
+        if let Some(HmsResponse::Compaction(id)) = called.reply {
+            ctx.note(Fact::Noted { name: BEGINS.note(), fields: [id.into(), 0, 0, 0] });
+            if self.job < self.timeout {
+                ctx.arm(self.job, Tag::with(JOB, id.into()));
+            } else {
+                ctx.arm(self.timeout + self.sleep, Tag::new(SLEEP)); // it cancels its own job
+            }
+        } else {
+            ctx.arm(self.sleep, Tag::new(SLEEP));
+        }
+    }
+
+    fn tag_name(&self, tag: Tag) -> &'static str {
+        match tag.kind {
+            SLEEP => "compactor's sleep",
+            JOB => "job",
+            _ => self.metastore.tag_name(tag).unwrap_or("timer"),
+        }
+    }
+}
