@@ -31,6 +31,18 @@ fn a_single_daemon_often_cannot_tell_the_standby_in_time() {
     assert!((61..=79).contains(&took), "{took} of {RUNS}");
 }
 
+/// Searches found both: a call over the connection to an old address, a term that ran backwards.
+#[test]
+fn a_new_address_and_a_clock_that_is_set_back_break_nothing() {
+    for faults in [
+        "fault=[{kind='new-address',target='impalad2',at='0s',for='1ms'}]",
+        "fault=[{kind='clock-jump',target='statestored1',at='0s',by='-5m'},
+                {kind='kill',target='statestored1',at='1s',for='1s'}]",
+    ] {
+        assert_eq!(run("../fuzz/impala", &[faults], 0).violations, [], "{faults}");
+    }
+}
+
 /// Each thread of a Hive client changes a table of its own, whatever the others have heard.
 #[test]
 fn threads_that_change_tables_at_once_are_sessions_of_their_own() {

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::Core;
+use crate::engine::ctx::Ctx;
 use crate::engine::id::{EventId, HostId, ProcessId};
 use crate::engine::time::{SimDuration, SimTime};
 
@@ -33,6 +34,14 @@ impl Names {
     /// No connection was made through a name.
     pub(super) const fn lead_nobody(&self) -> bool {
         self.led.is_empty()
+    }
+}
+
+impl Ctx<'_> {
+    /// Which of its addresses the name of a process's host gives now, from 0.
+    pub fn resolve(&self, process: ProcessId) -> u32 {
+        let host = &self.core.net.hosts[self.core.processes[process.index()].host.index()];
+        host.moves - u32::from(host.misnamed)
     }
 }
 

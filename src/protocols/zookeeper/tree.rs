@@ -26,6 +26,8 @@ struct Node {
     creations: u32,
     owner: Option<SessionId>,
     children: BTreeSet<Arc<str>>,
+    /// Its part of the tree's digest.
+    digest: u64,
 }
 
 /// The replicated state. Clones share what neither has changed since.
@@ -34,6 +36,8 @@ pub struct DataTree {
     nodes: Arc<BTreeMap<Path, Node>>,
     ephemerals: Arc<BTreeMap<SessionId, BTreeSet<Path>>>,
     sessions: Arc<BTreeMap<SessionId, SimDuration>>,
+    /// Of all nodes and sessions, kept up with each change as upstream's `AdHash` is.
+    digest: u64,
 }
 
 impl Machine for DataTree {
@@ -64,7 +68,20 @@ pub(super) struct NodeView {
     pub(super) children: u32,
 }
 
+fn session_digest(session: SessionId, timeout: Option<SimDuration>) -> u64 {
+    timeout.map_or(0, |timeout| Fnv::new().word(session.0).word(timeout.as_nanos()).sum())
+}
+
 impl Node {
+    /// It has changed: by what the tree's digest does.
+    fn rehash(&mut self, path: &Path) -> u64 {
+        let mut hash = Fnv::new();
+        hash.text(path).data(self.data).word(self.owner.map_or(0, |owner| owner.0));
+        hash.word(self.czxid.0).word(self.mzxid.0).word(self.pzxid.0);
+        hash.word(self.version.into()).word(self.creations.into());
+        std::mem::replace(&mut self.digest, hash.sum()) ^ self.digest
+    }
+
     fn stat(&self) -> Stat {
         let num_children = u32::try_from(self.children.len()).expect("children are few");
         Stat {
@@ -93,6 +110,7 @@ impl DataTree {
             nodes: Arc::new(BTreeMap::from([(Path::from("/"), Node::default())])),
             ephemerals: Arc::default(),
             sessions: Arc::default(),
+            digest: 0,
         }
     }
 
@@ -108,7 +126,8 @@ impl DataTree {
 
     /// Enters a session into the table, as its beginning does when it is applied.
     pub fn enter_session(&mut self, session: SessionId, timeout: SimDuration) {
-        Arc::make_mut(&mut self.sessions).insert(session, timeout);
+        let before = Arc::make_mut(&mut self.sessions).insert(session, timeout);
+        self.digest ^= session_digest(session, before) ^ session_digest(session, Some(timeout));
     }
 
     /// The nodes that end with `session`.
@@ -126,18 +145,8 @@ impl DataTree {
     }
 
     /// All of it, hashed: equal for replicas that agree.
-    pub fn digest(&self) -> u64 {
-        let mut hash = Fnv::new();
-        for (path, node) in self.nodes.iter() {
-            let owner = node.owner.map_or(0, |owner| owner.0);
-            hash.text(path).data(node.data).word(owner);
-            hash.word(node.czxid.0).word(node.mzxid.0).word(node.pzxid.0);
-            hash.word(node.version.into()).word(node.creations.into());
-        }
-        for (session, timeout) in self.sessions.iter() {
-            hash.word(session.0).word(timeout.as_nanos());
-        }
-        hash.sum()
+    pub const fn digest(&self) -> u64 {
+        self.digest
     }
 
     /// Every ephemeral node with its owner.
@@ -152,7 +161,8 @@ impl DataTree {
         match &entry.txn {
             Txn::CreateSession { timeout } => self.enter_session(entry.session, *timeout),
             Txn::CloseSession { .. } => {
-                Arc::make_mut(&mut self.sessions).remove(&entry.session);
+                let before = Arc::make_mut(&mut self.sessions).remove(&entry.session);
+                self.digest ^= session_digest(entry.session, before);
             }
             Txn::Create { .. }
             | Txn::Delete { .. }
@@ -231,6 +241,7 @@ impl DataTree {
                 let nodes = Arc::make_mut(&mut self.nodes);
                 let node = nodes.get_mut(path).ok_or(Code::NoNode)?;
                 (node.data, node.version, node.mzxid) = (*data, *version, zxid);
+                self.digest ^= node.rehash(path);
                 let stat = node.stat();
                 changes.push(Change { path: path.clone(), kind: ChangeKind::DataChanged });
                 Ok(Answer::Stat(stat))
@@ -271,7 +282,7 @@ impl DataTree {
     fn create_node(
         &mut self,
         path: &Path,
-        node: Node,
+        mut node: Node,
         parent_cversion: u32,
         changes: &mut Vec<Change>,
     ) -> Result<Answer, Code> {
@@ -283,6 +294,7 @@ impl DataTree {
         if parent.creations < parent_cversion {
             parent.creations = parent_cversion;
             parent.pzxid = parent.pzxid.max(node.czxid);
+            self.digest ^= parent.rehash(&parent_path);
         }
         if !parent.children.insert(Arc::from(path.name())) {
             return Err(Code::NodeExists);
@@ -291,6 +303,7 @@ impl DataTree {
             let ephemerals = Arc::make_mut(&mut self.ephemerals);
             ephemerals.entry(owner).or_default().insert(path.clone());
         }
+        self.digest ^= node.rehash(path);
         let replaced = nodes.insert(path.clone(), node);
         assert!(replaced.is_none(), "a child is a node and a node is a child");
         changes.push(Change { path: path.clone(), kind: ChangeKind::Created });
@@ -306,10 +319,12 @@ impl DataTree {
     ) -> Result<Answer, Code> {
         let nodes = Arc::make_mut(&mut self.nodes);
         let node = nodes.remove(path).ok_or(Code::NoNode)?;
+        self.digest ^= node.digest;
         let parent_path = path.parent().expect("the root is never deleted");
         if let Some(parent) = nodes.get_mut(&parent_path) {
             parent.children.remove(path.name());
             parent.pzxid = parent.pzxid.max(zxid);
+            self.digest ^= parent.rehash(&parent_path);
         }
         if let Some(owner) = node.owner {
             let ephemerals = Arc::make_mut(&mut self.ephemerals);
@@ -359,6 +374,31 @@ mod tests {
 
     fn change(path: &str, kind: ChangeKind) -> Change {
         Change { path: path.into(), kind }
+    }
+
+    #[test]
+    fn the_digest_that_is_kept_up_is_that_of_the_whole_tree() {
+        let (mut db, mut seen) = (DataTree::new(), BTreeSet::new());
+        let txns = [
+            create("/a", None, 1),
+            Txn::CreateSession { timeout: SimDuration::from_secs(4) },
+            create("/a/b", Some(OWNER), 1),
+            Txn::SetData { path: "/a".into(), data: Data { word: 9, bytes: 8 }, version: 1 },
+            Txn::CloseSession { paths_to_delete: Default::default() },
+            Txn::Delete { path: "/a".into() },
+        ];
+        for (counter, txn) in (1..).zip(&txns) {
+            for _replayed in 0..2 {
+                apply(&mut db, counter, txn);
+                let nodes = db
+                    .nodes
+                    .iter()
+                    .map(|(path, node)| Node { digest: 0, ..node.clone() }.rehash(path));
+                let sessions = db.sessions().map(|(id, timeout)| session_digest(id, Some(timeout)));
+                assert_eq!(db.digest(), nodes.chain(sessions).fold(0, |all, one| all ^ one));
+            }
+            assert!(seen.insert(db.digest()));
+        }
     }
 
     #[test]

@@ -384,6 +384,7 @@ impl Txn {
     }
 }
 
+/// FNV-1a; a word is taken whole, and its high half folded down.
 pub(super) struct Fnv(u64);
 
 impl Fnv {
@@ -397,7 +398,8 @@ impl Fnv {
         self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
     }
     pub(super) fn word(&mut self, word: u64) -> &mut Fnv {
-        word.to_le_bytes().into_iter().for_each(|byte| self.byte(byte));
+        self.0 = (self.0 ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        self.0 ^= self.0 >> 32;
         self
     }
     pub(super) fn text(&mut self, path: &Path) -> &mut Fnv {

@@ -30,13 +30,13 @@ pub(super) enum Came {
     Broken(ProcessId),
 }
 
-/// All of them.
+/// All of them, by daemon and address: who has moved is called over a new one.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Links(BTreeMap<ProcessId, Link>);
+pub(super) struct Links(BTreeMap<(ProcessId, u32), Link>);
 
 impl Links {
     pub(super) fn send(&mut self, to: ProcessId, message: ControlMessage, ctx: &mut Ctx<'_>) {
-        let link = self.0.entry(to).or_insert_with(|| Link {
+        let link = self.0.entry((to, ctx.resolve(to))).or_insert_with(|| Link {
             conn: ctx.connect::<ControlService>(to, KRPC_PORT),
             is_open: false,
             held: Vec::new(),
@@ -71,9 +71,10 @@ impl Links {
             | ConnEvent::TimedOut
             | ConnEvent::Reset
             | ConnEvent::Closed => {
-                let to = *to;
-                self.0.remove(&to);
-                Some(Came::Broken(to))
+                let (to, address) = *to;
+                self.0.remove(&(to, address));
+                // Calls to where it is now are none the worse for it.
+                Some(if address == ctx.resolve(to) { Came::Broken(to) } else { Came::Nothing })
             }
         }
     }

@@ -49,10 +49,17 @@ const SHUTDOWN: SizeSpec = SizeSpec {
     meaning: "mean time, beyond 4 ms, in which a ZooKeeper server ends a role, in milliseconds",
 };
 
+const COMMIT_LOG: SizeSpec = SizeSpec {
+    name: "zk-commit-log",
+    default: 0,
+    meaning: "commits that a ZooKeeper server in miniature remembers; 0: commitLogCount, which is \
+              500 at least",
+};
+
 /// ZooKeeper.
 pub const SYSTEM: System = System {
     name: "zookeeper",
-    model_version: 1,
+    model_version: 2,
     roles: &[&[SERVER], &clients::ROLES],
     interfaces: &[&INTERFACES],
     sections: &[KeySection {
@@ -64,7 +71,7 @@ pub const SYSTEM: System = System {
     }],
     services: &[&clients::SERVICES],
     rests_on: &[],
-    sizes: &[&[START, SHUTDOWN]],
+    sizes: &[&[START, SHUTDOWN, COMMIT_LOG]],
     marks: &[MARKS],
     notes: &[marks::NOTES, &clients::NOTES],
     selectors: &[&SELECTORS],
@@ -187,6 +194,9 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         None => build.resource(LOG),
     };
     let mut options = ServerOptions::read(&placed.config, me, ensemble, spans, log);
+    if let Ok(count @ 1..) = usize::try_from(build.size(COMMIT_LOG.name)) {
+        options.zab.commit_log_count = count;
+    }
     for bug in zab::bugs::BUGS.iter().filter(|bug| build.planted(bug.name)) {
         (bug.plant)(&mut options.rules);
     }

@@ -114,7 +114,7 @@ pub(super) struct Statestored {
     peer: Option<Peer>,
     /// The list lies elsewhere, too.
     shared: Option<Shared>,
-    /// `active_version_`: it is active, and since when.
+    /// It is active. Its terms in the history are its lives: a clock may be set back.
     active_since: Option<Term>,
     stands_by: Option<Term>,
     subscribers: BTreeMap<u64, Subscriber>,
@@ -185,7 +185,7 @@ impl Statestored {
 
     /// It is active from now on.
     fn serve(&mut self, ctx: &mut Ctx<'_>) {
-        let term = Term(ctx.now().wall.as_nanos() / 1_000);
+        let term = Term(ctx.starts().into());
         self.active_since = Some(term);
         if let Some(term) = self.stands_by.take() {
             let resource = self.options.resource;

@@ -82,7 +82,7 @@ impl Statestored {
     /// Another one is active.
     pub(super) fn stand_by(&mut self, ctx: &mut Ctx<'_>) {
         if self.stands_by.is_none() {
-            let (resource, term) = (self.options.resource, Term(ctx.now().wall.as_nanos() / 1_000));
+            let (resource, term) = (self.options.resource, Term(ctx.starts().into()));
             self.stands_by = Some(term);
             ctx.note(Fact::RoleClaimed { resource, role: Role::Standby, term });
         }

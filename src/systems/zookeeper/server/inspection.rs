@@ -16,18 +16,31 @@ use super::files::Files;
 use super::roles::Serving;
 
 impl ZooKeeperServer {
+    fn tell_tree(&self, of: &Peer<DataTree>, stored: bool, ctx: &mut Ctx<'_>) {
+        let position = Position(of.database().last_processed().0);
+        let content = ContentHash(of.database().tree().digest());
+        ctx.note(Fact::State { resource: self.options.log, position, content, stored });
+    }
+
+    /// The tree in memory. A leader's after each commit is what all others are held against.
+    pub(super) fn tell_held(&self, ctx: &mut Ctx<'_>) {
+        self.peer.iter().for_each(|peer| self.tell_tree(peer, false, ctx));
+    }
+
+    /// That, and what the next start would rebuild, whatever rule it goes by. A later snapshot
+    /// hides what is wrong with it, so the end of a run is too late to ask.
+    pub(super) fn tell_held_and_stored(&self, ctx: &mut Ctx<'_>) {
+        let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
+        let restarted = Peer::recover(self.options.zab.clone(), self.options.rules, &files);
+        self.tell_held(ctx);
+        self.tell_tree(&restarted, true, ctx);
+    }
+
     /// All that is there, once a run is over.
     pub(super) fn tell_state(&self, ctx: &mut Ctx<'_>) {
         let Some(peer) = &self.peer else { return };
-        let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
-        // As the next start would: whatever rule it goes by.
-        let restarted = Peer::recover(self.options.zab.clone(), self.options.rules, &files);
+        self.tell_held_and_stored(ctx);
         let resource = self.options.log;
-        for (of, stored) in [(&**peer, false), (&restarted, true)] {
-            let position = Position(of.database().last_processed().0);
-            let content = ContentHash(of.database().tree().digest());
-            ctx.note(Fact::State { resource, position, content, stored });
-        }
         let tree = peer.database().tree();
         for (path, owner) in tree.owned() {
             let object = ObjectName(name_hash(path.as_str()));
@@ -40,6 +53,7 @@ impl ZooKeeperServer {
     pub(super) fn tell_restored(&self, ctx: &mut Ctx<'_>) {
         let (resource, position) = (self.options.log, Position(self.last_processed().0));
         ctx.note(Fact::Restored { resource, position });
+        self.tell_held_and_stored(ctx);
     }
 
     /// A leader keeps the epoch that it proposes: the first LEADERINFO says that it has.

@@ -151,6 +151,7 @@ impl ZooKeeperServer {
         let mut out = Outbox::default();
         peer.start(&mut out);
         self.peer = Some(Box::new(peer));
+        self.tell_held(ctx);
         self.perform(out, ctx);
     }
 

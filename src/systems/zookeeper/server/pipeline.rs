@@ -247,6 +247,7 @@ impl ZooKeeperServer {
         let content = ContentHash(logged.txn.content());
         if matches!(self.serving, Serving::AsLeader(_)) {
             ctx.note(Fact::Acknowledged { resource, term, position, content });
+            self.tell_held(ctx);
         }
         ctx.note(Fact::Applied { resource, term, position, content });
     }
