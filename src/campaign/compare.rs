@@ -7,6 +7,7 @@
 //! Never here: how a world is built from an architecture and a disaster (the caller's `run`).
 //! Modelled on: common random numbers; ranking and selection on paired samples.
 
+use super::part::Part;
 use super::pool::{Panicked, Pool};
 use crate::engine::digest::hash;
 use crate::engine::time::SimDuration;
@@ -26,25 +27,6 @@ pub struct Cell {
     pub asked: Asked,
     /// Mean time from one such disaster to the next; none: nobody says.
     pub every: Option<SimDuration>,
-}
-
-/// One of several parts of a campaign, which may run anywhere: every so many replications.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Part {
-    /// Which, from 0.
-    pub nth: u64,
-    /// Of how many.
-    pub of: u64,
-}
-
-impl Part {
-    /// All of it.
-    pub const WHOLE: Part = Part { nth: 0, of: 1 };
-
-    /// How many of so many replications are in it.
-    pub const fn size(self, runs: u64) -> u64 {
-        runs / self.of + (self.nth < runs % self.of) as u64
-    }
 }
 
 /// What is compared.
@@ -91,41 +73,32 @@ pub fn compare(
         let (cell, seed) = task(index);
         run(cell, seed)
     });
-    let mut told = told.map_err(|panicked| {
+    let told = told.map_err(|panicked| {
         let (cell, seed) = task(panicked.index);
         (panicked, cell, seed)
     })?;
 
-    let runs = told.len() / width;
-    told.truncate(runs * width);
-    let mut records = vec![Vec::with_capacity(runs); plan.cells.len()];
-    for (index, record) in told.into_iter().enumerate() {
-        records[applicable[index % width]].push(record);
-    }
-    Ok(Comparison { plan: Plan { runs: runs as u64, ..plan }, records })
+    let mut told = told.into_iter();
+    let whole = (0..told.len() / width).map(|_| told.by_ref().take(width).collect());
+    Ok(Comparison::of(plan, whole.collect()))
 }
 
 impl Comparison {
-    /// The whole again from all its parts, in their order. `None`: they do not make one.
-    pub fn merge(plan: Plan, parts: Vec<Vec<Vec<Record>>>) -> Option<Comparison> {
-        let of = parts.len() as u64;
-        let mut parts: Vec<Vec<_>> = parts
-            .into_iter()
-            .map(|cells| cells.into_iter().map(Vec::into_iter).collect())
-            .collect();
-        let mut records = Vec::new();
-        for (nth, cell) in plan.cells.iter().enumerate() {
-            let runs = if cell.scenario.is_ok() { plan.runs } else { 0 };
-            let next = |run: u64| {
-                let part = usize::try_from(run % of).ok()?;
-                parts.get_mut(part)?.get_mut(nth)?.next()
-            };
-            records.push((0..runs).map(next).collect::<Option<Vec<Record>>>()?);
+    /// Out of replications, each with a record of every cell that is applicable.
+    pub fn of(plan: Plan, replications: Vec<Vec<Record>>) -> Comparison {
+        let runs = replications.len() as u64;
+        let mut records = vec![Vec::new(); plan.cells.len()];
+        for replication in replications {
+            let cells = records.iter_mut().zip(&plan.cells).filter(|of| of.1.scenario.is_ok());
+            cells.zip(replication).for_each(|((records, _), record)| records.push(record));
         }
-        let is_used_up = |part: &mut Vec<std::vec::IntoIter<Record>>| {
-            part.iter_mut().all(|cell| cell.next().is_none())
-        };
-        parts.iter_mut().all(is_used_up).then_some(Comparison { plan, records })
+        Comparison { plan: Plan { runs, ..plan }, records }
+    }
+
+    /// Those again.
+    pub fn into_replications(self) -> Vec<Vec<Record>> {
+        let mut cells: Vec<_> = self.records.into_iter().map(Vec::into_iter).collect();
+        (0..self.plan.runs).map(|_| cells.iter_mut().filter_map(Iterator::next).collect()).collect()
     }
 
     /// The same with more replications.
@@ -147,6 +120,7 @@ impl Comparison {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::campaign::part::interleave;
     use crate::runner::sample;
     use std::num::NonZeroUsize;
     use std::sync::atomic::{AtomicBool, Ordering};
@@ -186,14 +160,15 @@ mod tests {
     fn parts_that_ran_anywhere_make_the_whole_and_no_others_do() {
         let stop = AtomicBool::new(false);
         let pool = Pool { jobs: NonZeroUsize::new(2), progress: &|_| {}, stop: &stop };
-        let run_part = |part| compare(plan(7), part, &pool, run).expect("no panic").records;
+        let run_part =
+            |part| compare(plan(7), part, &pool, run).expect("no panic").into_replications();
         let parts = |of| (0..of).map(|nth| run_part(Part { nth, of })).collect::<Vec<_>>();
         let whole = compare(plan(7), Part::WHOLE, &pool, run).expect("no panic");
         for of in [1, 2, 3, 7, 9] {
-            assert_eq!(Comparison::merge(plan(7), parts(of)).as_ref(), Some(&whole), "{of}");
+            assert_eq!(Comparison::of(plan(7), interleave(parts(of), 7).unwrap()), whole, "{of}");
         }
-        assert_eq!(Comparison::merge(plan(7), parts(3)[..2].to_vec()), None);
-        assert_eq!(Comparison::merge(plan(6), parts(3)), None);
+        assert_eq!(interleave(parts(3)[..2].to_vec(), 7), None);
+        assert_eq!(interleave(parts(3), 6), None);
     }
 
     #[test]

@@ -4,6 +4,7 @@
 //! Never here: building a world by hand; a second thread inside a run; files.
 //! Modelled on: hyperfine; ranking and selection (each campaign names its own).
 
+mod bad_year;
 pub mod bill;
 pub mod choice;
 pub mod compare;
@@ -11,9 +12,10 @@ pub mod drill;
 pub mod expect;
 pub mod finding;
 pub mod fuzz;
-mod horizon;
 pub mod layout;
 pub mod level;
+pub mod long_horizon;
+pub mod part;
 pub mod pool;
 pub mod precision;
 #[cfg(test)]

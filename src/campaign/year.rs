@@ -6,18 +6,17 @@
 //! run counts until the run's end, and the sum is a lower bound.
 //!
 //! Here: the sums, with 95 % intervals that come of the runs (not of the rates).
-//! Never here: how often anything strikes (the disaster's file).
-//! Modelled on: alternating renewal processes; reference: Markov chains solved in tests.
+//! Never here: how often anything strikes (the disaster's file); overlaps (`long_horizon`).
+//! Modelled on: alternating renewal processes.
 #![expect(clippy::float_arithmetic, reason = "measure: means of spans")]
 
+use super::bad_year::bad_year;
 use super::compare::{Cell, Comparison};
-use super::horizon::bad_year;
 use crate::engine::time::SimDuration;
+use crate::measure::mean::Mean;
 use crate::runner::record::Record;
 
-const YEAR: SimDuration = SimDuration::from_secs(31_557_600);
-/// 97.5 % quantile of the standard normal distribution.
-const Z: f64 = 1.96;
+pub(super) const YEAR: SimDuration = SimDuration::from_secs(31_557_600);
 
 /// One service of one design.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,13 +44,17 @@ pub struct Year {
 impl Year {
     /// The share of the year with service, in millionths; all of it only if nobody ever waited.
     pub fn available_ppm(&self) -> u64 {
-        let away = (u128::from(self.away.as_nanos()) * 1_000_000).div_ceil(YEAR.as_nanos().into());
-        1_000_000_u64.saturating_sub(u64::try_from(away).unwrap_or(u64::MAX))
+        available_ppm(self.away)
     }
 }
 
+pub(super) fn available_ppm(away: SimDuration) -> u64 {
+    let away = (u128::from(away.as_nanos()) * 1_000_000).div_ceil(YEAR.as_nanos().into());
+    1_000_000_u64.saturating_sub(u64::try_from(away).unwrap_or(u64::MAX))
+}
+
 #[expect(clippy::cast_precision_loss, reason = "years are below 2^55 ns")]
-fn float(n: u64) -> f64 {
+pub(super) fn float(n: u64) -> f64 {
     n as f64
 }
 
@@ -60,16 +63,8 @@ fn float(n: u64) -> f64 {
     clippy::cast_sign_loss,
     reason = "a float of nanoseconds saturates"
 )]
-const fn span(ns: f64) -> SimDuration {
+pub(super) const fn span(ns: f64) -> SimDuration {
     SimDuration::from_nanos(ns as u64)
-}
-
-/// Mean and the variance of the mean.
-fn mean(sample: &[f64]) -> (f64, f64) {
-    let n = float(sample.len().max(1) as u64);
-    let mean = sample.iter().sum::<f64>() / n;
-    let squares = sample.iter().map(|one| (one - mean) * (one - mean)).sum::<f64>();
-    (mean, squares / (n - 1.0).max(1.0) / n)
 }
 
 /// In order of designs, then services; empty if no disaster says how often it strikes.
@@ -90,7 +85,7 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
     known.sort_by_key(|(architecture, _)| order(architecture));
 
     let year = |(architecture, service): (&str, &str)| {
-        let (mut away, mut variance, mut at_least) = (0.0, 0.0, false);
+        let (mut away, mut squares, mut at_least) = (0.0, 0.0, false);
         let (mut lost, mut lost_at_least) = (0.0, false);
         let (mut most, mut strikes) = ((0.0, ""), Vec::new());
         for (cell, records, every) in struck().filter(|of| of.0.architecture == architecture) {
@@ -99,24 +94,25 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             let spans: Vec<_> = runs.iter().map(|one| one.measure.unavailable).collect();
             let each: Vec<f64> = spans.iter().map(|span| float(span.as_nanos())).collect();
             strikes.push((every, spans));
-            let (mean, of_mean) = mean(&each);
+            let Mean { value: mean, give_or_take } = Mean::of(&each);
             let rate = float(YEAR.as_nanos()) / float(every.as_nanos().max(1));
             away += rate * mean;
-            variance += rate * rate * of_mean;
+            squares += rate * rate * give_or_take * give_or_take;
             at_least |= runs.iter().any(|one| one.measure.rto.censored());
             if most.0 < rate * mean {
                 most = (rate * mean, &cell.disaster);
             }
             let losses: Vec<_> = runs.iter().filter_map(|one| one.measure.loss.as_ref()).collect();
             let ages = losses.iter().map(|loss| loss.rpo.unwrap_or(SimDuration::ZERO));
-            lost += rate * self::mean(&ages.map(|age| float(age.as_nanos())).collect::<Vec<_>>()).0;
+            lost +=
+                rate * Mean::of(&ages.map(|age| float(age.as_nanos())).collect::<Vec<_>>()).value;
             lost_at_least |= losses.iter().any(|loss| loss.rpo.is_none() || loss.rpo_at_least);
         }
         Year {
             architecture: architecture.to_string(),
             service: service.to_string(),
             away: span(away),
-            give_or_take: span(Z * variance.sqrt()),
+            give_or_take: span(squares.sqrt()),
             away_in_a_bad_year: bad_year(&strikes, YEAR),
             at_least,
             mostly: most.1.to_string(),

@@ -14,7 +14,8 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::Failure;
 use super::common::complain;
 use super::kept::Kept;
-use crate::campaign::compare::{Cell, Comparison, Part, Plan, compare};
+use crate::campaign::compare::{Cell, Comparison, Plan, compare};
+use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
 use crate::runner::warm::WarmUps;
 use crate::runner::{Session, Watch};
@@ -93,7 +94,7 @@ pub(super) fn stopped_by_user() -> Arc<AtomicBool> {
     stop.clone()
 }
 
-fn progress_bar(runs: u64, quiet: bool) -> ProgressBar {
+pub(super) fn progress_bar(runs: u64, quiet: bool) -> ProgressBar {
     let bar = ProgressBar::new(runs);
     let style = "{bar:40} {pos}/{len} runs, {eta} to go";
     if let Ok(style) = ProgressStyle::with_template(style) {

@@ -15,6 +15,7 @@ use super::{Failure, Outcome};
 use crate::engine::config::{Unit, parse_span};
 use crate::engine::time::SimDuration;
 use crate::report::paint::Paint;
+use crate::scenario::source::read_text;
 use crate::scenario::{Document, Scenario, Vocabulary, load};
 
 /// When to colour.
@@ -157,6 +158,19 @@ pub(super) fn read_half(
     let applies = |set: &&String| if set.starts_with("fault.") { faults } else { design };
     let sets: Vec<String> = set.sets.iter().filter(applies).cloned().collect();
     if sets.is_empty() { Ok(as_written) } else { read(path, &SetArgs { sets }, words) }
+}
+
+/// Reads a file of assumptions, or else those that come with hadr.
+pub(super) fn read_assumed<T>(
+    path: Option<&str>,
+    stock: &str,
+    read: fn(&str) -> Result<T, String>,
+) -> Result<T, Failure> {
+    /// A longer file is a mistake.
+    const BYTES_MAX: usize = 65_536;
+    let text = path.map_or_else(|| Ok(stock.to_string()), |path| read_text(path, &Disk, BYTES_MAX));
+    let text = text.map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
+    read(&text).map_err(|why| Failure::BadInput(format!("{}: {why}", path.unwrap_or("built in"))))
 }
 
 /// Writes a file, whole or not at all.

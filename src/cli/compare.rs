@@ -10,21 +10,20 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::{Args, value_parser};
-use serde_json::{Value, json};
 
 use super::builtin;
 use super::campaign::{Manner, replicate};
 use super::ci::CiArgs;
 use super::common::{
-    Format, OutputArgs, SetArgs, complain, quoted, read_half, read_scenario, write_file,
+    Format, OutputArgs, SetArgs, complain, quoted, read_assumed, read_half, read_scenario,
     write_files,
 };
-use super::files::Disk;
 use super::kept::Kept;
+use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, compare_page};
 use crate::campaign::bill::bill;
 use crate::campaign::choice::{Offer, decide};
-use crate::campaign::compare::{Cell, Comparison, Part, Plan};
+use crate::campaign::compare::{Cell, Comparison, Plan};
 use crate::campaign::precision;
 use crate::campaign::summary::{Summary, summarize};
 use crate::campaign::worse::{self, Criterion};
@@ -36,7 +35,6 @@ use crate::report::told::Told;
 use crate::runner::objectives::Asked;
 use crate::scenario::model::Disaster;
 use crate::scenario::prices::{PRICES, Prices};
-use crate::scenario::source::read_text;
 use crate::scenario::{Document, Scenario, Vocabulary};
 use crate::systems::Registry;
 
@@ -77,9 +75,8 @@ pub(super) struct CompareArgs {
     )]
     pub(super) precision: Option<u64>,
 
-    /// Run this part only, the third of eight say, and keep its runs in a file for `hadr merge`
-    #[arg(long, value_name = "3/8", value_parser = part, help_heading = "Reproduction")]
-    pub(super) shard: Option<Part>,
+    #[command(flatten)]
+    pub(super) parts: PartArgs,
 
     /// A design that the others are measured against: yours as it was
     #[arg(long, value_name = "FILE", help_heading = "Judgement")]
@@ -139,27 +136,11 @@ pub(super) struct FolderArgs {
 
 impl FolderArgs {
     fn prices(&self) -> Result<Prices, Failure> {
-        let (name, text) = match &self.prices {
-            Some(path) => (path.as_str(), read_text(path, &Disk, PRICES_BYTES_MAX)),
-            None => ("the built-in prices", Ok(PRICES.to_string())),
-        };
-        let text = text.map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
-        Prices::read(&text).map_err(|why| Failure::BadInput(format!("{name}: {why}")))
+        read_assumed(self.prices.as_deref(), PRICES, Prices::read)
     }
 }
 
-/// A longer file is a mistake.
-const PRICES_BYTES_MAX: usize = 65_536;
-
-/// `3/8`.
-fn part(text: &str) -> Result<Part, String> {
-    let read =
-        text.split_once('/').and_then(|(nth, of)| Some((nth.parse().ok()?, of.parse().ok()?)));
-    let part = read.filter(|(nth, of): &(u64, u64)| (1..=*of).contains(nth));
-    part.map(|(nth, of)| Part { nth: nth - 1, of }).ok_or("expected 1/8 to 8/8, say".to_string())
-}
-
-pub(super) fn criterion(text: &str) -> Result<Criterion, String> {
+fn criterion(text: &str) -> Result<Criterion, String> {
     let found = Criterion::ALL.iter().find(|(name, _)| *name == text);
     let names = || Criterion::ALL.map(|(name, _)| name).join(", ");
     found.map(|(_, criterion)| *criterion).ok_or_else(|| format!("expected one of {}", names()))
@@ -285,9 +266,9 @@ impl CompareArgs {
     pub(super) fn simulate(&self, grid: &Grid, registry: Registry) -> Result<Comparison, Failure> {
         let reproduce = self.reproduce();
         let (jobs, quiet) = (self.jobs, self.output.style.quiet);
-        let part = self.shard.unwrap_or(Part::WHOLE);
+        let part = self.parts.part();
         let kept = Kept::open(&self.folder.out.join("finished.jsonl"), &grid.cells)?;
-        let stories = self.shard.is_none() && self.runs <= STORIES_OF_RUNS_MAX;
+        let stories = self.parts.shard.is_none() && self.runs <= STORIES_OF_RUNS_MAX;
         let (kept_runs, reproduce) = (Some(&kept), &*reproduce);
         let manner = Manner { part, jobs, quiet, stories, kept: kept_runs, reproduce };
         let run = |root, runs| {
@@ -310,40 +291,6 @@ impl CompareArgs {
             kept.forget();
         }
         Ok(found)
-    }
-
-    /// What all parts of a campaign have in common.
-    pub(super) fn asked(&self, cells: &[Cell], models: &BTreeMap<String, String>) -> Value {
-        json!({
-            "version": env!("CARGO_PKG_VERSION"),
-            "models": models,
-            "files": self.files,
-            "set": self.set.sets,
-            "baseline": self.baseline,
-            "fail_if_worse": self.fail_if_worse.iter().map(|one| one.name()).collect::<Vec<_>>(),
-            "seed": self.seed,
-            "runs": self.runs,
-            "scenarios": cells.iter().map(|cell| cell.scenario.as_ref().ok()).collect::<Vec<_>>(),
-        })
-    }
-
-    /// Keeps the runs of one part.
-    fn keep(
-        &self,
-        part: Part,
-        comparison: &Comparison,
-        models: &BTreeMap<String, String>,
-    ) -> Outcome {
-        let Comparison { plan, .. } = comparison;
-        if plan.runs < part.size(self.runs) {
-            return Err(Failure::BadInput("the part is not finished, and nothing is kept".into()));
-        }
-        let text = report::shard::write(&self.asked(&plan.cells, models), part, comparison);
-        let text = text.map_err(|error| Failure::BadInput(format!("the part: {error}")))?;
-        let path = self.folder.out.join(format!("shard-{}-of-{}.jsonl", part.nth + 1, part.of));
-        write_file(&path, text)?;
-        self.output.print(&path.display().to_string());
-        Ok(())
     }
 
     /// Whether a design does worse than the baseline.
@@ -396,20 +343,22 @@ pub(super) fn models(registry: &Registry) -> BTreeMap<String, String> {
 pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     args.folder.prices()?; // a mistake there is told before hours are spent
     let grid = args.grid(&registry)?;
-    let comparison = args.simulate(&grid, registry.clone())?;
-    match args.shard {
-        Some(part) => args.keep(part, &comparison, &models(&registry)),
-        None => tell(args, &grid, &comparison, registry),
-    }
+    let judged = args.fail_if_worse.iter().map(|one| format!(" --fail-if-worse {}", one.name()));
+    let campaign = Campaign {
+        command: args.reproduce() + &judged.collect::<String>(),
+        inputs: grid.scenarios.iter().flatten().map(|scenario| scenario.hash).collect(),
+        pieces: args.runs,
+        registry: &registry,
+        out: (&args.folder.out, &args.output.style),
+    };
+    let run = || Ok(args.simulate(&grid, registry.clone())?.into_replications());
+    let Some(replications) = args.parts.gather(&campaign, run)? else { return Ok(()) };
+    let plan = Plan { cells: grid.cells.clone(), root: args.seed, runs: args.runs };
+    tell(args, &grid, &Comparison::of(plan, replications), registry)
 }
 
 /// Fills the folder, prints, and judges.
-pub(super) fn tell(
-    args: &CompareArgs,
-    grid: &Grid,
-    comparison: &Comparison,
-    registry: Registry,
-) -> Outcome {
+fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Registry) -> Outcome {
     let prices = args.folder.prices()?;
     let offers = grid.designs.iter().map(|Design { scenario, .. }| Offer {
         architecture: &scenario.name,

@@ -12,7 +12,9 @@ use super::{Failure, Outcome};
 use crate::check::FAMILIES;
 use crate::oracle::PROPERTIES;
 use crate::report::check_text::word;
+use crate::report::columns::table;
 use crate::scenario::cities::round_trips;
+use crate::scenario::hazards::HAZARDS;
 use crate::scenario::prices::PRICES;
 use crate::scenario::{Document, Vocabulary};
 use crate::systems::Registry;
@@ -54,6 +56,8 @@ enum What {
     Cities,
     /// What `hadr compare` takes servers, places, lines and energy to cost, as a file to edit
     Prices,
+    /// How often `hadr years` takes hosts, racks and sites to fail, as a file to edit
+    Hazards,
 }
 
 /// List systems, roles, services, faults, marks, properties, plants, keys or scenarios
@@ -96,10 +100,6 @@ const FAULTS: &[(&str, &str)] = &[
 ];
 
 pub(super) fn run(args: &ListArgs, registry: &Registry) -> Outcome {
-    if args.what == What::Prices {
-        print(PRICES);
-        return Ok(());
-    }
     let pair = |name: &str, meaning: &str| vec![name.to_string(), meaning.to_string()];
     let rows: Vec<Vec<String>> = match args.what {
         What::Systems => registry
@@ -141,7 +141,8 @@ pub(super) fn run(args: &ListArgs, registry: &Registry) -> Outcome {
         What::Cities => round_trips()
             .map(|(one, other, span)| vec![one.to_string(), other.to_string(), span.to_string()])
             .collect(),
-        What::Prices => Vec::new(),
+        What::Prices => vec![vec![PRICES.to_string()]],
+        What::Hazards => vec![vec![HAZARDS.to_string()]],
     };
     print(&table(&rows));
     Ok(())
@@ -178,22 +179,4 @@ fn keys(registry: &Registry) -> Vec<Vec<String>> {
         }
     }
     rows
-}
-
-/// Columns as wide as their widest cell; the last is not padded.
-fn table(rows: &[Vec<String>]) -> String {
-    let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let width = |at: usize| {
-        rows.iter().filter_map(|row| row.get(at)).map(|cell| cell.chars().count()).max()
-    };
-    let widths: Vec<usize> = (0..columns).map(|at| width(at).unwrap_or(0)).collect();
-    let mut text = String::new();
-    for row in rows {
-        let cells = row.iter().zip(&widths).enumerate().map(|(at, (cell, width))| {
-            if at + 1 == row.len() { cell.clone() } else { format!("{cell:<width$}") }
-        });
-        text.push_str(cells.collect::<Vec<_>>().join("  ").trim_end());
-        text.push('\n');
-    }
-    text
 }

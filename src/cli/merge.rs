@@ -1,28 +1,29 @@
 //! Merge: the parts of a campaign, which ran anywhere, made one again.
 //!
-//! Here: that they are all there and of one campaign; the same folder as `hadr compare` fills.
-//! Never here: running anything.
+//! Here: that they are all there and of one campaign, whose command then goes on with them.
+//! Never here: what is in a part (`parts`).
 //! Modelled on: `coverage combine`; DESIGN 8.
 
 use std::path::PathBuf;
 
-use clap::Args;
-use serde_json::Value;
+use clap::{Args, Parser};
 
-use super::common::{OutputArgs, SetArgs};
-use super::compare::{self, CompareArgs, FolderArgs, criterion};
+use super::common::{OutputArgs, unquoted};
+use super::compare::FolderArgs;
 use super::files::Disk;
-use super::{Failure, Outcome};
-use crate::campaign::compare::{Comparison, Plan};
+use super::{Cli, Command, Failure, Outcome, dispatch};
 use crate::report::shard::{Shard, read};
 use crate::scenario::FileReader;
 use crate::systems::Registry;
 
-/// Merge the parts of a comparison that `hadr compare --shard` ran
+/// Merge the parts of a campaign that `compare`, `sweep`, `years` or `fuzz` ran with --shard
 ///
-/// Gives the same bytes as the comparison on one machine. Run it where the scenario files are.
+/// Gives the same bytes as the campaign on one machine. Run it where the scenario files are.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
+#[command(mut_arg("out", |out| {
+    out.default_value("reports/out/merged").help("Write there what the campaign writes")
+}))]
 pub(super) struct MergeArgs {
     /// All files of one campaign, in any order
     #[arg(required = true, value_name = "SHARD")]
@@ -41,7 +42,10 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
         let path = path.display();
         let bad = |why: String| Failure::BadInput(format!("{path}: {why}"));
         let text = Disk.read(&path.to_string()).map_err(bad)?;
-        shards.push((path.to_string(), read(&String::from_utf8_lossy(&text)).map_err(bad)?));
+        shards.push((
+            path.to_string(),
+            read(String::from_utf8_lossy(&text).into_owned()).map_err(bad)?,
+        ));
     }
     shards.sort_by_key(|(_, shard)| shard.part);
     let (first, Shard { asked, part, .. }) = &shards[0];
@@ -65,41 +69,23 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
             shards.len()
         )));
     }
-    let asked = asked.clone();
-    let models = compare::models(&registry);
-    let compare = asked_again(&asked, args);
-    let grid = compare.grid(&registry)?;
-    if compare.asked(&grid.cells, &models) != asked {
-        let why = "the scenarios or hadr itself have changed since the parts were run";
-        return Err(Failure::BadInput(why.to_string()));
+    let unknown =
+        Failure::BadInput(format!("{first}: line 1: it is of no campaign of this version"));
+    let words = asked["command"].as_str().and_then(unquoted).unwrap_or_default();
+    let Ok(Cli { mut command }) = Cli::try_parse_from(words) else { return Err(unknown) };
+    let MergeArgs { folder, output, .. } = args;
+    if let Command::Compare(asked) = &mut command {
+        let prices = folder.prices.clone().or(asked.folder.prices.take());
+        (asked.parts.merged, asked.folder, asked.output) =
+            (shards, FolderArgs { prices, ..folder }, output);
+    } else if let Command::Sweep(asked) = &mut command {
+        (asked.parts.merged, asked.out, asked.style) = (shards, folder.out, output.style);
+    } else if let Command::Years(asked) = &mut command {
+        (asked.parts.merged, asked.out, asked.output) = (shards, folder.out, output);
+    } else if let Command::Fuzz(asked) = &mut command {
+        (asked.parts.merged, asked.out, asked.output) = (shards, folder.out, output);
+    } else {
+        return Err(unknown);
     }
-    let plan = Plan { cells: grid.cells.clone(), root: compare.seed, runs: compare.runs };
-    let records = shards.into_iter().map(|(_, shard)| shard.records).collect();
-    let Some(comparison) = Comparison::merge(plan, records) else {
-        return Err(Failure::BadInput("a part lacks some of its runs".to_string()));
-    };
-    compare::tell(&compare, &grid, &comparison, registry)
-}
-
-/// The command that the parts are of.
-fn asked_again(asked: &Value, args: MergeArgs) -> CompareArgs {
-    let texts = |name: &str| -> Vec<String> {
-        let all = asked[name].as_array().into_iter().flatten();
-        all.filter_map(|text| Some(text.as_str()?.to_string())).collect()
-    };
-    CompareArgs {
-        files: texts("files"),
-        set: SetArgs { sets: texts("set") },
-        runs: asked["runs"].as_u64().unwrap_or_default(),
-        seed: asked["seed"].as_u64().unwrap_or_default(),
-        shard: None,
-        baseline: asked["baseline"].as_str().map(str::to_string),
-        fail_if_worse: texts("fail_if_worse").iter().flat_map(|name| criterion(name)).collect(),
-        jobs: None,
-        details: false,
-        precision: None,
-        folder: args.folder,
-        ci: Default::default(),
-        output: args.output,
-    }
+    dispatch(command, registry)
 }

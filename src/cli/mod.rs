@@ -20,12 +20,14 @@ mod import;
 mod kept;
 mod list;
 mod merge;
+mod parts;
 mod replay;
 mod run;
 mod sweep;
 mod trace;
 mod validate;
 mod which;
+mod years;
 
 use std::process::ExitCode;
 
@@ -57,6 +59,7 @@ enum Command {
     Run(run::RunArgs),
     Compare(compare::CompareArgs),
     Sweep(sweep::SweepArgs),
+    Years(years::YearsArgs),
     Merge(merge::MergeArgs),
     Fuzz(fuzz::FuzzArgs),
     Validate(validate::ValidateArgs),
@@ -105,6 +108,7 @@ fn dispatch(command: Command, registry: Registry) -> Outcome {
         Command::Run(args) => run::run(&args, registry),
         Command::Compare(args) => compare::run(&args, registry),
         Command::Sweep(args) => sweep::run(&args, &registry),
+        Command::Years(args) => years::run(&args, registry),
         Command::Merge(args) => merge::run(args, registry),
         Command::Fuzz(args) => fuzz::run(&args, registry),
         Command::Validate(args) => validate::run(&args, registry),

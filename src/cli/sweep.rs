@@ -13,15 +13,17 @@ use clap::Args;
 use super::campaign::{Manner, replicate};
 use super::common::{OutputStyle, SetArgs, quoted, read, write_files};
 use super::files::Disk;
+use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome};
-use crate::campaign::compare::{Cell, Comparison, Part, Plan};
+use crate::campaign::compare::{Cell, Comparison, Plan};
+use crate::campaign::part::Part;
 use crate::campaign::screen::{LEVELS, Step, effects, trajectory};
 use crate::campaign::summary::summarize;
 use crate::campaign::sweep::{Axis, between, points};
 use crate::engine::time::SimDuration;
 use crate::report;
 use crate::runner::objectives::Asked;
-use crate::runner::record::ServiceRecord;
+use crate::runner::record::{Record, ServiceRecord};
 use crate::scenario::{Document, Scenario, Vocabulary, load};
 use crate::systems::Registry;
 
@@ -58,16 +60,19 @@ pub(super) struct SweepArgs {
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
     seed: u64,
 
+    #[command(flatten)]
+    pub(super) parts: PartArgs,
+
     /// Threads; all cores if nothing is said
     #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
 
     /// Write runs.csv and the plots there
     #[arg(long, value_name = "DIR", default_value = "reports/out/sweep", help_heading = "Output")]
-    out: PathBuf,
+    pub(super) out: PathBuf,
 
     #[command(flatten)]
-    style: OutputStyle,
+    pub(super) style: OutputStyle,
 }
 
 impl SweepArgs {
@@ -119,12 +124,12 @@ impl SweepArgs {
         }
     }
 
-    fn simulate(
-        &self,
-        scenarios: Vec<(String, Scenario)>,
-        seeds: (u64, u64),
-        registry: &Registry,
-    ) -> Result<Comparison, Failure> {
+    fn campaign<'a>(&'a self, inputs: Vec<u64>, registry: &'a Registry) -> Campaign<'a> {
+        let out = (&*self.out, &self.style);
+        Campaign { command: self.reproduce(), inputs, pieces: self.runs, registry, out }
+    }
+
+    fn plan(&self, scenarios: &[(String, Scenario)], (root, runs): (u64, u64)) -> Plan {
         let disaster = self.files.get(1).map_or("as it is", |file| {
             let stem = file.rsplit('/').next().unwrap_or(file);
             stem.strip_suffix(".toml").unwrap_or(stem)
@@ -136,15 +141,21 @@ impl SweepArgs {
             asked: Asked::by(scenario),
             every: None,
         };
-        let (root, runs) = seeds;
-        let plan = Plan { cells: scenarios.iter().map(cell).collect(), root, runs };
+        Plan { cells: scenarios.iter().map(cell).collect(), root, runs }
+    }
+
+    fn simulate(
+        &self,
+        scenarios: Vec<(String, Scenario)>,
+        (plan, part): (Plan, Part),
+        registry: &Registry,
+    ) -> Result<Vec<Vec<Record>>, Failure> {
         let all: Vec<_> = scenarios.into_iter().map(|(_, one)| Some(Arc::new(one))).collect();
         let reproduce = self.reproduce();
         let (jobs, quiet) = (self.jobs, self.style.quiet);
-        let part = Part::WHOLE;
         let reproduce = &reproduce;
         let manner = Manner { part, jobs, quiet, stories: false, kept: None, reproduce };
-        replicate(plan, &all, registry.clone(), &manner)
+        replicate(plan, &all, registry.clone(), &manner).map(Comparison::into_replications)
     }
 
     fn turn(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
@@ -157,7 +168,11 @@ impl SweepArgs {
             let name = chosen().map(|(axis, at)| axis.values[*at].as_str()).collect::<Vec<_>>();
             scenarios.push((name.join(" · "), self.scenario(&sets, words)?));
         }
-        let comparison = self.simulate(scenarios, (self.seed, self.runs), registry)?;
+        let campaign = self.campaign(scenarios.iter().map(|(_, one)| one.hash).collect(), registry);
+        let plan = self.plan(&scenarios, (self.seed, self.runs));
+        let run = || self.simulate(scenarios, (plan.clone(), self.parts.part()), registry);
+        let Some(replications) = self.parts.gather(&campaign, run)? else { return Ok(()) };
+        let comparison = Comparison::of(plan, replications);
         let summary = summarize(&comparison);
         let csv = report::runs_csv::runs(&comparison);
         let csv = csv.map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))?;
@@ -202,23 +217,39 @@ impl SweepArgs {
         Ok(knobs)
     }
 
-    fn rank(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
-        let knobs = self.knobs(registry, words)?;
-        let mut measured: Vec<Vec<(Step, Vec<SimDuration>)>> = Vec::new();
-        let mut names: Vec<String> = Vec::new();
-        for nth in 0..self.runs {
-            let steps = trajectory(knobs.len(), nth);
+    /// A record of each step of each trajectory of this part.
+    fn walk(
+        &self,
+        knobs: &[Axis],
+        registry: &Registry,
+        words: &Vocabulary,
+    ) -> Result<Vec<Vec<Record>>, Failure> {
+        let mut walked = Vec::new();
+        for nth in self.parts.part().numbers(self.runs) {
             let mut scenarios = Vec::new();
-            for step in &steps {
+            for step in trajectory(knobs.len(), nth) {
                 let set = |(knob, level): (&Axis, &usize)| {
                     format!("{}={}", knob.path, knob.values[*level])
                 };
                 let sets: Vec<String> = knobs.iter().zip(&step.levels).map(set).collect();
                 scenarios.push((String::new(), self.scenario(&sets, words)?));
             }
-            let comparison = self.simulate(scenarios, (self.seed + nth, 1), registry)?;
-            let runs = comparison.records.iter().filter_map(|records| records.first());
-            let spans = runs.map(|record| {
+            let plan = self.plan(&scenarios, (self.seed + nth, 1));
+            walked.extend(self.simulate(scenarios, (plan, Part::WHOLE), registry)?);
+        }
+        Ok(walked)
+    }
+
+    fn rank(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
+        let knobs = self.knobs(registry, words)?;
+        let campaign = self.campaign(vec![self.scenario(&[], words)?.hash], registry);
+        let walked = self.parts.gather(&campaign, || self.walk(&knobs, registry, words))?;
+        let Some(walked) = walked else { return Ok(()) };
+        let mut measured: Vec<Vec<(Step, Vec<SimDuration>)>> = Vec::new();
+        let mut names: Vec<String> = Vec::new();
+        for (nth, runs) in (0..).zip(walked) {
+            let steps = trajectory(knobs.len(), nth);
+            let spans = runs.iter().map(|record| {
                 let of = |one: &ServiceRecord| {
                     let loss = one.measure.loss.as_ref().and_then(|loss| loss.rpo);
                     [one.measure.rto.span(), loss.unwrap_or(SimDuration::ZERO)]

@@ -9,6 +9,7 @@ pub mod failover;
 pub mod interval;
 pub mod latency;
 pub mod loss;
+pub mod mean;
 pub mod outage;
 pub mod quantile;
 mod silence;

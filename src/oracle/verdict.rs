@@ -58,17 +58,17 @@ pub enum Gap {
     },
 }
 
-/// Names live as long as the program: each that is read is kept once.
 fn name<'de, D: serde::Deserializer<'de>>(from: D) -> Result<&'static str, D::Error> {
+    serde::Deserialize::deserialize(from).map(|name: String| interned(&name))
+}
+
+/// Names live as long as the program: each that is read is kept once.
+pub fn interned(name: &str) -> &'static str {
     static KNOWN: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
-    let name: String = serde::Deserialize::deserialize(from)?;
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(name) = known.get(name.as_str()) {
-        return Ok(name);
-    }
-    let name: &'static str = name.leak();
+    let name = known.get(name).copied().unwrap_or_else(|| name.to_string().leak());
     known.insert(name);
-    Ok(name)
+    name
 }
 
 /// What a run or a campaign says.

@@ -19,7 +19,7 @@ pub(super) fn told(span: SimDuration) -> String {
 }
 
 /// 99.9876 %.
-fn percent(ppm: u64) -> String {
+pub(super) fn percent(ppm: u64) -> String {
     format!("{}.{:04} %", ppm / 10_000, ppm % 10_000)
 }
 

@@ -7,6 +7,7 @@
 
 pub mod check_json;
 pub mod check_text;
+pub mod columns;
 mod compare_choice;
 pub mod compare_json;
 pub mod compare_overview;
@@ -36,6 +37,7 @@ pub mod told;
 pub mod trace_text;
 pub mod validate_json;
 pub mod validate_table;
+pub mod years;
 
 /// As written to a file or standard output: two spaces a level, sorted keys, a line feed last.
 pub fn pretty(value: &serde_json::Value) -> String {

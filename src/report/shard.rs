@@ -1,14 +1,16 @@
-//! Shard: a part of a campaign as a file, and back (`hadr.shard/1`).
+//! Shard: a part of a campaign as a file, and back (`hadr.shard/2`).
 //!
-//! The first line says what was asked for; each other one is a run of one cell.
+//! The first line says what was asked for; each other one is a replication, or a leg of a search.
 //!
 //! Here: the lines.
-//! Never here: which runs are in a part (`campaign::compare`).
+//! Never here: which runs are in a part (`campaign::part`).
 //! Modelled on: JSON Lines, which any engine can carry and concatenate.
 
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::campaign::compare::{Comparison, Part};
+use crate::campaign::part::Part;
 use crate::runner::record::Record;
 
 /// A part that was read.
@@ -18,27 +20,32 @@ pub struct Shard {
     pub asked: Value,
     /// Which part it is.
     pub part: Part,
-    /// By cell, then replication.
-    pub records: Vec<Vec<Record>>,
+    text: String,
+}
+
+impl Shard {
+    /// What it holds.
+    ///
+    /// # Errors
+    /// A line that is no such piece, with its number.
+    pub fn pieces<T: DeserializeOwned>(&self) -> Result<Vec<T>, String> {
+        let read = |(line, nth): (&str, u64)| {
+            serde_json::from_str(line).map_err(|why| format!("line {nth}: {why}"))
+        };
+        self.text.lines().zip(1..).skip(1).map(read).collect()
+    }
 }
 
 /// The file.
 ///
 /// # Errors
 /// None that a record can cause; the writer's type has them.
-pub fn write(asked: &Value, part: Part, comparison: &Comparison) -> serde_json::Result<String> {
-    let head = json!({
-        "schema": "hadr.shard/1",
-        "part": [part.nth, part.of],
-        "cells": comparison.records.len(),
-        "asked": asked,
-    });
+pub fn write<T: Serialize>(asked: &Value, part: Part, pieces: &[T]) -> serde_json::Result<String> {
+    let head = json!({ "schema": "hadr.shard/2", "part": [part.nth, part.of], "asked": asked });
     let mut out = format!("{head}\n");
-    for (cell, records) in comparison.records.iter().enumerate() {
-        for record in records {
-            out.push_str(&serde_json::to_string(&(cell, record))?);
-            out.push('\n');
-        }
+    for piece in pieces {
+        out.push_str(&serde_json::to_string(piece)?);
+        out.push('\n');
     }
     Ok(out)
 }
@@ -53,29 +60,19 @@ pub fn read_line(line: &str) -> Option<(usize, Record)> {
     serde_json::from_str(line).ok()
 }
 
-/// Reads it.
+/// Reads its first line.
 ///
 /// # Errors
-/// A line that is not one of such a file, with its number.
-pub fn read(text: &str) -> Result<Shard, String> {
-    let mut lines = text.lines().zip(1..);
-    let wrong = |line: usize, why: &dyn std::fmt::Display| format!("line {line}: {why}");
-    let (head, _) = lines.next().ok_or("it is empty")?;
-    let head: Value = serde_json::from_str(head).map_err(|error| wrong(1, &error))?;
+/// It is not that of such a file.
+pub fn read(text: String) -> Result<Shard, String> {
+    let head: Value = serde_json::from_str(text.lines().next().unwrap_or("")).unwrap_or_default();
     let number = |at: &str| head.pointer(at).and_then(Value::as_u64);
-    let (Some("hadr.shard/1"), Some(nth), Some(of), Some(cells)) =
-        (head["schema"].as_str(), number("/part/0"), number("/part/1"), number("/cells"))
+    let (Some("hadr.shard/2"), Some(nth), Some(of)) =
+        (head["schema"].as_str(), number("/part/0"), number("/part/1"))
     else {
-        return Err(wrong(1, &"it is no shard that `hadr compare --shard` wrote"));
+        return Err("line 1: expected what --shard of this version writes".to_string());
     };
-    let mut records = vec![Vec::new(); usize::try_from(cells).unwrap_or_default()];
-    for (line, number) in lines {
-        let read: serde_json::Result<(usize, Record)> = serde_json::from_str(line);
-        let (cell, record) = read.map_err(|error| wrong(number, &error))?;
-        let cell = records.get_mut(cell).ok_or_else(|| wrong(number, &"there is no such cell"))?;
-        cell.push(record);
-    }
-    Ok(Shard { asked: head["asked"].clone(), part: Part { nth, of }, records })
+    Ok(Shard { asked: head["asked"].clone(), part: Part { nth, of }, text })
 }
 
 #[cfg(test)]
@@ -85,16 +82,13 @@ mod tests {
 
     #[test]
     fn what_was_written_is_read_again() {
-        let comparison = sample::comparison(5);
+        let pieces = sample::comparison(5).into_replications();
         let (asked, part) = (json!({ "runs": 15 }), Part { nth: 2, of: 3 });
-        let text = write(&asked, part, &comparison).unwrap();
-        let read_again = read(&text).unwrap();
-        assert_eq!(read_again, Shard { asked, part, records: comparison.records });
-        let cut = &text[..text.len() - 9];
-        assert!(read(cut).unwrap_err().starts_with("line "), "{}", read(cut).unwrap_err());
-        assert_eq!(
-            read("{}").unwrap_err(),
-            "line 1: it is no shard that `hadr compare --shard` wrote"
-        );
+        let text = write(&asked, part, &pieces).unwrap();
+        let again = read(text.clone()).unwrap();
+        assert_eq!((again.pieces(), again.asked, again.part), (Ok(pieces), asked, part));
+        let cut = read(text[..text.len() - 9].to_string()).unwrap();
+        assert!(cut.pieces::<Vec<Record>>().unwrap_err().starts_with("line 6: "));
+        assert!(read("{}".to_string()).unwrap_err().starts_with("line 1: expected"));
     }
 }

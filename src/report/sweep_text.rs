@@ -55,10 +55,10 @@ pub fn table(summary: &Summary, knobs: &[&str], paint: Paint) -> String {
 }
 
 /// Knobs by the mean change of a measure (`RTO of hdfs-write`) that a turn over two thirds of their
-/// range makes. Empty if none moves it.
+/// range makes.
 pub fn ranking(measure: &str, mut rows: Vec<(&Axis, Effect)>, paint: Paint) -> String {
     if rows.iter().all(|(_, effect)| effect.mean < 0.05) {
-        return String::new();
+        return format!("\n{measure}: no knob moved it in these runs\n");
     }
     rows.sort_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
     let title = format!("{measure}: seconds by which two thirds of a knob's range move it");

@@ -63,6 +63,17 @@ pub struct Step {
     pub nth: u32,
 }
 
+/// When a run first showed a feature.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Sighting {
+    /// Which.
+    pub feature: u16,
+    /// When.
+    pub at: SimTime,
+    /// Of whom.
+    pub by: ProcessId,
+}
+
 /// What was seen so far.
 #[derive(Clone, Debug)]
 pub struct Behaviour {
@@ -71,11 +82,14 @@ pub struct Behaviour {
     marks: Arc<BTreeMap<Mark, MarkSpec>>,
     /// The last step of each process.
     last: Vec<u64>,
+    /// The last step of its own before it last died: what it does afterwards, it does with the disk
+    /// of that moment.
+    scars: Vec<u64>,
     /// How many hold each role.
     holders: [u8; Role::ALL.len()],
     logs: BTreeMap<ResourceName, Log>,
     seen: Box<[u64]>,
-    first: Vec<(u16, SimTime)>,
+    first: Vec<Sighting>,
     after: Option<&'static str>,
     hits: Vec<Hit>,
     passages: BTreeMap<Mark, u32>,
@@ -97,6 +111,7 @@ impl Behaviour {
         let roles: Vec<u64> = roles.iter().map(|role| name_hash(role)).collect();
         Behaviour {
             last: vec![0; roles.len()],
+            scars: vec![0; roles.len()],
             roles: roles.into(),
             marks: Arc::new(registry.marks().map(|spec| (spec.mark(), *spec)).collect()),
             holders: [0; Role::ALL.len()],
@@ -113,7 +128,7 @@ impl Behaviour {
     }
 
     /// Each feature with its first moment, in order of time.
-    pub fn features(&self) -> &[(u16, SimTime)] {
+    pub fn features(&self) -> &[Sighting] {
         &self.first
     }
 
@@ -133,12 +148,12 @@ impl Behaviour {
     }
 
     #[expect(clippy::cast_possible_truncation, reason = "a hash may be cut")]
-    fn feature(&mut self, at: SimTime, words: [u64; 4]) {
+    fn feature(&mut self, (at, by): (SimTime, ProcessId), words: [u64; 4]) {
         let feature = Digest::default().with_words(words).0 as u16;
         let (word, bit) = (usize::from(feature) / 64, feature % 64);
         if self.seen[word] >> bit & 1 == 0 {
             self.seen[word] |= 1 << bit;
-            self.first.push((feature, at));
+            self.first.push(Sighting { feature, at, by });
         }
     }
 
@@ -158,9 +173,10 @@ impl Behaviour {
         self.taken.insert(step);
         let role = self.roles[by.index()];
         let before = std::mem::replace(&mut self.last[by.index()], step);
-        self.feature(at, [role, before, step, 0]);
+        self.feature((at, by), [role, before, step, 0]);
         let holders = self.holders.iter().fold(0, |all, one| all << 2 | u64::from(*one).min(3));
-        self.feature(at, [role, step, holders, 1]);
+        self.feature((at, by), [role, step, holders, 1]);
+        self.feature((at, by), [role, self.scars[by.index()], step, 4]);
     }
 
     pub(super) fn passed(&mut self, at: SimTime, by: ProcessId, mark: Mark) {
@@ -185,7 +201,8 @@ impl Behaviour {
             self.after = None;
         }
         for process in whom {
-            self.step(at, *process, name_hash(kind));
+            let (role, last) = (self.roles[process.index()], self.last[process.index()]);
+            self.feature((at, *process), [role, last, name_hash(kind), 0]);
         }
     }
 
@@ -213,7 +230,10 @@ impl Behaviour {
             Fact::Promised { .. } => self.step(at, by, 52),
             Fact::Restored { .. } => self.step(at, by, 53),
             Fact::Started { .. } => self.step(at, by, 54),
-            Fact::Died { .. } => self.step(at, by, 55),
+            Fact::Died { by_itself } => {
+                self.scars[by.index()] = self.last[by.index()];
+                self.step(at, by, 55 + u64::from(by_itself));
+            }
             Fact::Believed { role, .. } => {
                 self.step(at, by, BELIEVED + role.map_or(0, |role| role as u64 + 1));
             }
@@ -229,7 +249,7 @@ impl Behaviour {
                 self.entry(at, (by, 3), resource, (term, position));
             }
             Fact::Ended { outcome, .. } => {
-                self.feature(at, [self.roles[by.index()], outcome as u64, 0, 2]);
+                self.feature((at, by), [self.roles[by.index()], outcome as u64, 0, 2]);
             }
             Fact::RoleServed { .. }
             | Fact::RoleWrote { .. }
@@ -265,6 +285,6 @@ impl Behaviour {
         let (ahead, behind) = (position > log.acknowledged, position < log.acknowledged);
         let apart = position.0.abs_diff(log.acknowledged.0).checked_ilog2().unwrap_or(0) / 2;
         let distance = u64::from(ahead) | u64::from(behind) << 1 | u64::from(apart) << 2;
-        self.feature(at, [self.roles[by.index()], what << 8 | older, distance, 3]);
+        self.feature((at, by), [self.roles[by.index()], what << 8 | older, distance, 3]);
     }
 }

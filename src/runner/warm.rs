@@ -33,7 +33,7 @@ impl Session {
     ///
     /// # Errors
     /// What a role's builder refuses.
-    fn warm_up(
+    pub fn warm_up(
         design: Arc<Scenario>,
         registry: Arc<Registry>,
         (seed, watch): (u64, Watch),
@@ -45,9 +45,17 @@ impl Session {
         Ok(session)
     }
 
+    /// Keeps no causes, which is faster: the same history, and outages without phases.
+    pub const fn leave_unexplained(&mut self) {
+        self.injuries.leave_unexplained();
+    }
+
     /// Goes on under a disaster: the run is the same as if it had been opened with that scenario.
+    ///
+    /// # Panics
+    /// If what brings the design up stands behind a disaster.
     #[must_use]
-    fn under(mut self, scenario: Arc<Scenario>) -> Session {
+    pub fn under(mut self, scenario: Arc<Scenario>) -> Session {
         let first = common(&scenario).expect("it has the warm-up of its design");
         self.injuries.add(&scenario.faults[first..]);
         self.injuries.keep_open(false);

@@ -10,6 +10,7 @@ pub mod complaint;
 mod fault_format;
 mod fields;
 pub mod format;
+pub mod hazards;
 pub mod import;
 pub mod json;
 mod kinds;

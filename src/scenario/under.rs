@@ -59,7 +59,7 @@ impl Scenario {
     }
 
     /// The hosts of a place; empty if it is none.
-    fn hosts_in(&self, place: &Group) -> Vec<usize> {
+    pub(super) fn hosts_in(&self, place: &Group) -> Vec<usize> {
         let Topology { sites, racks, hosts, .. } = &self.topology;
         let rack = |host: &Host| &racks[host.rack];
         let site = |host: &Host| &sites[rack(host).site];

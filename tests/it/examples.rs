@@ -125,7 +125,7 @@ fn a_search_finds_nothing_wrong_with_the_controller_in_rust() {
 fn a_controller_of_ones_own_leads_real_namenodes_and_its_planted_bug_is_found() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_zkfc.toml");
-    let fuzz = hadr::fuzz::Fuzz::of(path).with(my_zkfc::MINE).findings_in(folder.path()).root(51);
+    let fuzz = hadr::fuzz::Fuzz::of(path).with(my_zkfc::MINE).findings_in(folder.path()).root(9);
     assert_eq!(fuzz.clone().runs(128).check(), Ok(()));
     let found = fuzz.plant("not-my-lock").runs(128).check().expect_err("nobody is active");
     let hadr::fuzz::Finding::Broken { property, .. } = found else { panic!("{found}") };

@@ -8,8 +8,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
-use hadr::campaign::compare::{Cell, Part, Plan, compare};
+use hadr::campaign::compare::{Cell, Plan, compare};
 use hadr::campaign::drill::load_drill;
+use hadr::campaign::part::Part;
 use hadr::campaign::pool::Pool;
 use hadr::campaign::validate::{Match, validate};
 use hadr::runner::objectives::Asked;

@@ -135,6 +135,18 @@ fn planted_bugs_are_found_again() {
     assert_eq!(missed, [""; 0], "not found in 512 runs");
 }
 
+#[test]
+fn the_ensemble_for_searches_sends_a_whole_state_to_who_was_away_for_seconds() {
+    let snaps = |more: &[&str]| {
+        let sets =
+            [&["fault=[{kind='kill',target='zk-follower',at='1s',for='8s'}]"], more].concat();
+        let case = Case::load("../fuzz/zookeeper", &sets).expect("a committed scenario");
+        let census = case.open(0, Watch { census: true, ..Watch::default() }).finish().census;
+        census.iter().filter(|row| row.kind == "ZkQuorum.SNAP").map(|row| row.count).sum::<u64>()
+    };
+    assert!(snaps(&["sizes.zk-commit-log=0"]) < snaps(&[]));
+}
+
 fn drawn(palette: &Palette, count: u64) -> impl Iterator<Item = Vec<Fault>> {
     (0..count).map(move |nth| Drawer::new(palette, 11, nth).plan(&[], SimDuration::ZERO))
 }
@@ -248,7 +260,7 @@ fn an_fsync_that_failed_is_made_up_for_before_the_power_goes() {
           for = "1596ms", give_up = "10s", name = "disk-full 1" },
         { kind = "power-loss", target = "zk-majority", for = "1ms", give_up = "10s",
           on = { mark = "zk/following", nth = 4, after = "2s" }, name = "power-loss 2" }]"#;
-    let sets = ["run.jitter=0s", faults];
+    let sets = ["run.jitter=0s", "sizes.zk-commit-log=0", faults];
     let case = Case::load("../fuzz/zookeeper", &sets).expect("a committed scenario");
     assert_eq!(case.run(256).violations, []);
 }

@@ -4,17 +4,17 @@
 //! Never here: what a feature means.
 //! Modelled on: AFL's queue; AFLFast's rare paths.
 
-use crate::engine::time::{SimDuration, SimTime};
 use crate::faults::Fault;
 use crate::faults::draw::Drawer;
+use crate::runner::behaviour::Sighting;
 
 /// A run that saw something new.
 #[derive(Clone, Debug)]
 pub(super) struct Kept {
     pub(super) seed: u64,
     pub(super) plan: Vec<Fault>,
-    /// When it saw something new, on the scenario's clock.
-    pub(super) moment: SimDuration,
+    /// The rarest of what it saw, at different times.
+    pub(super) sightings: Vec<Sighting>,
     /// The rarest of its new features.
     rarest: u16,
 }
@@ -23,6 +23,9 @@ pub(super) struct Kept {
 const PLAN_MAX: usize = 12;
 /// Of so many drawn runs the rarest is taken.
 const DRAWN: usize = 4;
+
+/// So many moments of a run are gone on from.
+const SIGHTINGS: usize = 12;
 
 /// What was learnt.
 #[derive(Clone, Debug)]
@@ -38,7 +41,7 @@ impl Corpus {
         let kept = plans.iter().filter(|plan| !plan.is_empty()).map(|plan| Kept {
             seed,
             plan: plan.clone(),
-            moment: SimDuration::ZERO,
+            sightings: Vec::new(),
             rarest: 0,
         });
         Corpus { kept: kept.collect(), seen: vec![0; 1 << 16] }
@@ -48,26 +51,25 @@ impl Corpus {
         self.seen.iter().filter(|count| 0 < **count).count()
     }
 
-    pub(super) fn learn(
-        &mut self,
-        features: &[(u16, SimTime)],
-        zero: SimTime,
-        (seed, plan): (u64, &[Fault]),
-    ) {
+    pub(super) fn learn(&mut self, sightings: &[Sighting], seed: u64, plan: Vec<Fault>) {
         let mut new = None;
-        for (feature, at) in features {
+        for Sighting { feature, .. } in sightings {
             let count = &mut self.seen[usize::from(*feature)];
             *count = count.saturating_add(1);
             if *count == 1 {
-                new = Some((*feature, *at)); // the last: what came before is on the way to it
+                new = Some(*feature); // the last: what came before is on the way to it
             }
         }
-        if let Some((rarest, at)) = new
+        if let Some(rarest) = new
             && plan.len() <= PLAN_MAX
         {
-            let moment = SimTime::START + at.since(zero);
-            let moment = moment.since_start();
-            self.kept.push(Kept { seed, plan: plan.to_vec(), moment, rarest });
+            let mut sightings = sightings.to_vec();
+            let seen = |one: &Sighting| self.seen[usize::from(one.feature)];
+            sightings.sort_by_key(|one| (one.at, seen(one)));
+            sightings.dedup_by_key(|one| one.at);
+            sightings.sort_by_key(seen);
+            sightings.truncate(SIGHTINGS);
+            self.kept.push(Kept { seed, plan, sightings, rarest });
         }
     }
 

@@ -9,6 +9,7 @@
 //! Modelled on: AFL; Antithesis' and moonpool's branches; FoundationDB's campaigns.
 
 mod corpus;
+pub mod leg;
 mod sweep;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,8 +18,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use self::corpus::{Corpus, Kept};
 use super::pool::{Panicked, Pool};
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::draw::{Drawer, Palette, looked_after};
-use crate::faults::{Fate, Fault, Trigger};
+use crate::faults::draw::{Drawer, Moment, Palette, looked_after};
+use crate::faults::{End, Fate, Fault, Group, Trigger};
 use crate::oracle::Violation;
 use crate::runner::behaviour::{Behaviour, Hit};
 use crate::runner::{Judged, Session};
@@ -74,7 +75,7 @@ pub struct Searched {
     pub given_up: u64,
     /// Simulated time in them.
     pub simulated: SimDuration,
-    /// Different features of behaviour.
+    /// Different features of behaviour; of several legs, the most that one saw.
     pub features: usize,
     /// The first finding of each property.
     pub found: Vec<Found>,
@@ -123,7 +124,7 @@ impl Search<'_> {
         while searched.runs < self.runs && !pool.stop.load(Ordering::Relaxed) {
             let left = (self.runs - searched.runs).div_ceil(FUTURES).min(BRANCHES);
             let branches: Vec<Branch> = (0..left)
-                .map(|nth| self.branch((&reached, &corpus), round * BRANCHES + nth))
+                .map(|nth| self.branch((&reached, &corpus), &calm, round * BRANCHES + nth))
                 .collect();
             for tried in self.round(&branches, pool)? {
                 self.reach(&mut reached, &tried.judged.behaviour);
@@ -169,7 +170,12 @@ impl Search<'_> {
         Ok(tried.into_iter().flatten().collect())
     }
 
-    fn branch(&self, (palette, corpus): (&Palette, &Corpus), ordinal: u64) -> Branch {
+    fn branch(
+        &self,
+        (palette, corpus): (&Palette, &Corpus),
+        calm: &Session,
+        ordinal: u64,
+    ) -> Branch {
         let mut draws = Drawer::new(palette, self.root, ordinal);
         let kept = if self.guided && draws.below(4) != 0 { corpus.pick(&mut draws) } else { None };
         let Some(kept) = kept else {
@@ -177,11 +183,20 @@ impl Search<'_> {
             let seed = self.root.wrapping_add(ordinal);
             return Branch { seed, plan: Vec::new(), at: SimDuration::ZERO, futures };
         };
-        let Kept { seed, plan, moment, .. } = kept;
-        if draws.below(2) == 0 {
-            let at = draws.about(*moment);
-            let futures = (0..FUTURES).map(|_| draws.plan(plan, at)).collect();
-            return Branch { seed: *seed, plan: plan.clone(), at, futures };
+        let Kept { seed, plan, sightings, .. } = kept;
+        if !sightings.is_empty() && draws.below(3) != 0 {
+            let moment = |_| {
+                let sighting = draws.pick(sightings);
+                let by = Group::Process(calm.world().process_name(sighting.by).to_string());
+                Moment { at: draws.about(sighting.at.since(calm.now())), by }
+            };
+            let moments: Vec<Moment> = (0..FUTURES).map(moment).collect();
+            let at = moments.iter().map(|moment| moment.at).min().unwrap_or_default();
+            // Who is gone for good comes last, and is drawn anew.
+            let mut plan = plan.clone();
+            plan.retain(|fault| fault.until != End::Tolerated);
+            let futures = moments.iter().map(|moment| draws.plan_at(&plan, moment)).collect();
+            return Branch { seed: *seed, plan, at, futures };
         }
         let other = corpus.pick(&mut draws).map_or(&plan[..], |other| &other.plan);
         let futures = (0..FUTURES).map(|nth| match nth % 4 {
@@ -241,8 +256,7 @@ impl Search<'_> {
             *searched.violating.entry(property).or_default() += 1;
         }
         if let Some(violation) = judged.violations.first() {
-            let known = |found: &Found| found.violation.property == violation.property;
-            if !searched.found.iter().any(known) {
+            if !searched.has_found(violation.property) {
                 let violation = violation.clone();
                 searched.found.push(Found {
                     run: searched.runs,
@@ -257,6 +271,7 @@ impl Search<'_> {
         if judged.given_up {
             return;
         }
-        corpus.learn(judged.behaviour.features(), zero, (seed, &plan));
+        let struck = judged.fates_of(&plan).filter(|of| matches!(of.0.fate, Fate::Struck { .. }));
+        corpus.learn(judged.behaviour.features(), seed, struck.map(|of| of.1.clone()).collect());
     }
 }

@@ -6,9 +6,11 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use super::super::Failure;
 use super::super::common::{SetArgs, complain, read_scenario};
+use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Search, Searched};
 use crate::campaign::pool::{Panicked, Pool};
 use crate::faults::Fault;
@@ -32,15 +34,26 @@ pub(super) struct Design {
 pub(super) struct Manner {
     pub(super) root: u64,
     pub(super) runs: u64,
+    /// Of one leg.
+    pub(super) leg_runs: u64,
     pub(super) guided: bool,
     pub(super) first: bool,
     /// Systematic instead of drawn; whether pairs too.
     pub(super) sweep: Option<bool>,
 }
 
+/// After so many runs a search begins anew, unless it is told otherwise.
+pub(super) const LEG_RUNS: u64 = 65_536;
+
+impl Manner {
+    pub(super) const fn legs(self) -> u64 {
+        if self.sweep.is_some() { 1 } else { self.runs.div_ceil(self.leg_runs) }
+    }
+}
+
 impl Design {
     /// With more set over it, and the clock without jitter.
-    fn read(&self, sets: &[String]) -> Result<Scenario, Failure> {
+    pub(super) fn read(&self, sets: &[String]) -> Result<Scenario, Failure> {
         let mut all = self.set.clone();
         all.sets.push("run.jitter=0s".to_string());
         all.sets.extend(sets.iter().cloned());
@@ -92,6 +105,33 @@ impl Design {
 
     /// Looks for faults that break it.
     pub(super) fn search(&self, how: Manner, pool: &Pool<'_>) -> Result<Searched, Failure> {
+        self.search_knowing(&[], how, pool)
+    }
+
+    /// The same, where the first legs have run elsewhere.
+    pub(super) fn search_knowing(
+        &self,
+        legs: &[Leg],
+        how: Manner,
+        pool: &Pool<'_>,
+    ) -> Result<Searched, Failure> {
+        let (mut searched, mut known) = (Searched::default(), legs.iter());
+        for nth in 0..how.legs() {
+            if let Some(leg) = known.next().filter(|leg| !leg.has_news(&searched)) {
+                searched.add(leg, Vec::new());
+            } else {
+                let leg = self.leg(nth, how, pool)?;
+                searched.add(&Leg::of(&leg), leg.found);
+            }
+            if pool.stop.load(Ordering::Relaxed) || how.first && !searched.found.is_empty() {
+                break;
+            }
+        }
+        Ok(searched)
+    }
+
+    /// One leg of a search.
+    pub(super) fn leg(&self, nth: u64, how: Manner, pool: &Pool<'_>) -> Result<Searched, Failure> {
         let scenario = self.read(&[])?;
         let calm = self.calm(&[])?;
         let opened = Session::open(calm.clone(), self.registry.clone(), how.root, Watch::default());
@@ -107,7 +147,8 @@ impl Design {
         };
         let honest = warm_of(Arc::new(Scenario { plants: Vec::new(), ..(*calm).clone() }));
         let warm = warm_of(calm);
-        let Manner { root, runs, guided, first, sweep } = how;
+        let Manner { root, runs, leg_runs, guided, first, sweep } = how;
+        let (root, runs) = (root.wrapping_add(nth << 32), leg_runs.min(runs - nth * leg_runs));
         let search = Search {
             warm: &warm,
             honest: if self.plants.is_empty() { None } else { Some(&honest) },

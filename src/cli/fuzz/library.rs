@@ -15,7 +15,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use super::design::{Design, Manner};
+use super::design::{Design, LEG_RUNS, Manner};
 use crate::campaign::pool::Pool;
 use crate::cli::Failure;
 use crate::cli::common::SetArgs;
@@ -118,8 +118,14 @@ impl Fuzz {
             registry: Arc::new(self.registry.clone()),
             reproduce: format!("a test of {}, root {}", self.file, self.root),
         };
-        let how =
-            Manner { root: self.root, runs: self.runs, guided: true, first: true, sweep: None };
+        let how = Manner {
+            root: self.root,
+            runs: self.runs,
+            leg_runs: LEG_RUNS,
+            guided: true,
+            first: true,
+            sweep: None,
+        };
         let stop = AtomicBool::new(false);
         let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };
         let searched = design.search(how, &pool).map_err(Finding::of)?;

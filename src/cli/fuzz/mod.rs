@@ -18,14 +18,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::{Args, ValueEnum};
 
 use self::deadline::Deadline;
-use self::design::{Design, Manner};
+use self::design::{Design, LEG_RUNS, Manner};
 use self::store::Stored;
 use super::campaign::stopped_by_user;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, quoted};
+use super::parts::{Campaign, PartArgs};
 use super::which::check_plants;
 use super::{Failure, Outcome};
-use crate::campaign::fuzz::Found;
+use crate::campaign::fuzz::leg::Leg;
+use crate::campaign::fuzz::{Found, Searched};
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
 use crate::report;
@@ -40,6 +42,7 @@ use crate::systems::Registry;
 /// judges again: keep it beside your tests.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
+#[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "sweep", "score"])))]
 pub(super) struct FuzzArgs {
     /// Scenario file
     scenario: String,
@@ -58,6 +61,14 @@ pub(super) struct FuzzArgs {
     /// Runs to make
     #[arg(long, value_name = "N", default_value_t = 2_000, help_heading = "Search")]
     runs: u64,
+
+    /// Begin anew after so many runs; such legs are what --shard deals out
+    #[arg(long, value_name = "N", default_value_t = LEG_RUNS, help_heading = "Search",
+          value_parser = clap::value_parser!(u64).range(1..))]
+    leg: u64,
+
+    #[command(flatten)]
+    pub(super) parts: PartArgs,
 
     /// Stop after this time instead, at the end of a round: 60s, 5m
     #[arg(long, value_name = "SPAN", value_parser = super::common::span, help_heading = "Search")]
@@ -105,13 +116,13 @@ pub(super) struct FuzzArgs {
         default_value = "reports/out/findings",
         help_heading = "Output"
     )]
-    out: PathBuf,
+    pub(super) out: PathBuf,
 
     #[command(flatten)]
     ci: CiArgs,
 
     #[command(flatten)]
-    output: OutputArgs,
+    pub(super) output: OutputArgs,
 }
 
 /// What is said of a finding that is no news.
@@ -143,6 +154,12 @@ impl FuzzArgs {
         }
         self.set.sets.iter().for_each(|set| add("--set", set));
         self.plants.iter().for_each(|plant| add("--plant", plant));
+        if self.leg != LEG_RUNS {
+            add("--leg", &self.leg.to_string());
+        }
+        if self.keep_going {
+            add("--keep-going", "");
+        }
         if self.swarm {
             add("--swarm", "");
         }
@@ -152,10 +169,30 @@ impl FuzzArgs {
         quoted(&words)
     }
 
+    /// `None`: it was a part, and is kept.
+    fn search(&self, design: &Design, pool: &Pool<'_>) -> Result<Option<Searched>, Failure> {
+        let how = self.manner();
+        let campaign = Campaign {
+            command: self.reproduce(),
+            inputs: vec![design.read(&[])?.hash],
+            pieces: how.legs(),
+            registry: &design.registry,
+            out: (&self.out, &self.output.style),
+        };
+        // A whole search runs no leg ahead: it may end with any.
+        let legs = self.parts.gather(&campaign, || {
+            let own = self.parts.shard.into_iter().flat_map(|part| part.numbers(how.legs()));
+            let legs = own.map(|nth| Ok(Leg::of(&design.leg(nth, how, pool)?)));
+            legs.take_while(|_| !pool.stop.load(Ordering::Relaxed)).collect()
+        })?;
+        legs.map(|legs| design.search_knowing(&legs, how, pool)).transpose()
+    }
+
     fn manner(&self) -> Manner {
         Manner {
             root: self.seed,
             runs: if self.time.is_some() { u64::MAX } else { self.runs },
+            leg_runs: self.leg,
             guided: !self.swarm,
             first: !self.keep_going,
             sweep: self.sweep.map(|depth| depth == Sweep::Pairs),
@@ -190,7 +227,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         args.output.print(&table);
         return Ok(());
     }
-    let searched = design.search(args.manner(), &pool)?;
+    let Some(searched) = args.search(&design, &pool)? else { return Ok(()) };
     let never = AtomicBool::new(false); // what was found is stored whoever stopped the search
     let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &never };
     let mut stored = Vec::new();

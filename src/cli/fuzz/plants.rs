@@ -70,23 +70,26 @@ fn read(file: &Path) -> BTreeMap<String, Value> {
 }
 
 fn hunt(design: &mut Design, how: Manner, pool: &Pool<'_>) -> Result<Value, Failure> {
-    let searched = design.search(how, pool)?;
-    let Some(found) = searched.found.first() else {
-        return Ok(json!({ "runs": searched.runs }));
-    };
-    let shrunk = design.shrink(found, pool)?;
-    // If the same breaks without the plant, it is not the plant that was found.
-    let plants = std::mem::take(&mut design.plants);
-    let honest =
-        Workbench::new(&|sets: &[String]| design.warm(sets, found.seed)).judge(&shrunk.case);
-    design.plants = plants;
-    if let Some(broken) = honest.and_then(|judged| judged.violations.into_iter().next()) {
-        return Ok(json!({ "runs": searched.runs, "without_it": broken.property }));
+    let (mut runs, mut events) = (0, 0);
+    while runs < how.runs {
+        let rest = Manner { root: how.root.wrapping_add(runs << 8), runs: how.runs - runs, ..how };
+        let searched = design.search(rest, pool)?;
+        let Some(found) = searched.found.first() else { break };
+        let shrunk = design.shrink(found, pool)?;
+        let plants = std::mem::take(&mut design.plants);
+        let honest =
+            Workbench::new(&|sets: &[String]| design.warm(sets, found.seed)).judge(&shrunk.case);
+        design.plants = plants;
+        if honest.is_none_or(|judged| judged.violations.is_empty()) {
+            return Ok(json!({
+                "runs": runs + found.run,
+                "events": events + found.events,
+                "property": found.violation.property,
+                "faults": shrunk.case.plan.len(),
+            }));
+        }
+        // The same breaks without the plant: another search has the runs that are left.
+        (runs, events) = (runs + searched.runs, events + searched.events);
     }
-    Ok(json!({
-        "runs": found.run,
-        "events": found.events,
-        "property": found.violation.property,
-        "faults": shrunk.case.plan.len(),
-    }))
+    Ok(json!({ "runs": how.runs }))
 }

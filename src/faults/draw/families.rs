@@ -50,7 +50,7 @@ const FAMILIES: [(Family, u64); 22] = [
     (Family::Flap, 1),
     (Family::DiskStall, 2),
     (Family::DiskFull, 2),
-    (Family::DiskWipe, 1),
+    (Family::DiskWipe, 3),
     (Family::Restart, 1),
     (Family::ClockJump, 1),
     (Family::Swizzle, 1),
@@ -60,13 +60,19 @@ const FAMILIES: [(Family, u64); 22] = [
     (Family::MessageLost, 5),
     (Family::MessageLate, 4),
     (Family::Slow, 1),
-    (Family::Admin, 2),
+    (Family::Admin, 4),
 ];
 
 impl Drawer<'_> {
-    /// A few families: each with even odds, one at least.
+    /// A few families, a half or an eighth and one at least; in every other plan, a few targets.
     pub(super) fn swarm(&mut self) -> Vec<(Family, u64)> {
-        let chosen = self.weather.word();
+        let few = if self.below(2) == 0 { 2 + self.below(2) } else { 0 };
+        self.focus = (0..few).map(|_| self.pick(&self.palette.targets)).collect();
+        let mut chosen = self.weather.word();
+        if self.below(2) == 0 {
+            // Whatever else goes wrong shows best when somebody has to start again.
+            chosen = chosen & self.weather.word() & self.weather.word() | 1 << Family::Kill as u8;
+        }
         let one = self.index(FAMILIES.len());
         let in_it = |nth: usize| nth == one || chosen >> nth & 1 == 1;
         (0..FAMILIES.len()).filter(|nth| in_it(*nth)).map(|nth| FAMILIES[nth]).collect()
@@ -78,7 +84,7 @@ impl Drawer<'_> {
             // One switch, one power line, one full volume: what a quorum does not help against.
             0 if takes_many => self.role(),
             1 if family == Family::PowerLoss => Group::Everything,
-            _ => self.pick(&self.palette.targets),
+            _ => self.target(),
         };
         let ms = SimDuration::from_millis;
         let kind = match family {

@@ -12,14 +12,15 @@ use crate::faults::{
 };
 
 impl Drawer<'_> {
-    /// In some plans everything is slow for a while: more is under way when a fault strikes.
+    /// In some plans everything is slow for a while: more is under way when a fault strikes. In
+    /// some, who ends itself is started again while faults go on.
     pub(super) fn climate(
         &mut self,
         beside: &[Fault],
         (from, window): (SimDuration, SimDuration),
     ) -> Option<Fault> {
         let ms = SimDuration::from_millis;
-        let kind = match self.below(4) {
+        let kind = match self.below(5) {
             0 => Kind::Slow { device: Device::Disk, times: 2 + self.short(32) },
             1 => {
                 let (by, jitter) = (self.span(ms(1), ms(100)), self.span(ms(1), ms(20)));
@@ -27,6 +28,7 @@ impl Drawer<'_> {
                 let reach = Reach { from, except, direction: Direction::Both };
                 Kind::Impair { reach, by: Impairment::Delay { by, jitter } }
             }
+            2 => Kind::Supervise,
             _ => return None,
         };
         Some(Fault {

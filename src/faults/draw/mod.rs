@@ -10,8 +10,10 @@
 mod each;
 mod families;
 mod lasting;
+mod related;
 
 pub use self::each::each_kind;
+pub use self::related::Moment;
 
 use self::families::Family;
 use super::{Direction, End, Fault, Group, Kind, Pick, Reach, Target, Trigger, When, Window};
@@ -47,6 +49,8 @@ const PLANS: Purpose = Purpose::named("faults/draw");
 const FAULTS_MAX: u64 = 6;
 /// Faults begin within so long.
 const WINDOWS_S: [u64; 6] = [1, 2, 5, 10, 20, 40];
+/// A command at zero would be one that brings the design up.
+const SOONEST: SimDuration = SimDuration::from_micros(1);
 /// Somebody looks after the daemons so long after the last fault.
 const LOOKED_AFTER: SimDuration = SimDuration::from_secs(5);
 
@@ -54,13 +58,15 @@ const LOOKED_AFTER: SimDuration = SimDuration::from_secs(5);
 pub struct Drawer<'a> {
     palette: &'a Palette,
     weather: Weather,
+    /// Whom the plan that is being drawn is about; none: anybody.
+    focus: Vec<Group>,
 }
 
 impl<'a> Drawer<'a> {
     /// The draws of this number under this root.
     pub fn new(palette: &'a Palette, root: u64, ordinal: u64) -> Drawer<'a> {
         let address = Address { seed: root, lineage: 0, entity: entity("drawn plans") };
-        Drawer { palette, weather: weather(address, PLANS, ordinal) }
+        Drawer { palette, weather: weather(address, PLANS, ordinal), focus: Vec::new() }
     }
 
     /// Uniform in `0..bound`.
@@ -72,8 +78,22 @@ impl<'a> Drawer<'a> {
         usize::try_from(self.below(bound as u64)).expect("below an index")
     }
 
-    fn pick<T: Clone>(&mut self, of: &[T]) -> T {
+    /// One of these.
+    pub fn pick<T: Clone>(&mut self, of: &[T]) -> T {
         of[self.index(of.len())].clone()
+    }
+
+    fn target(&mut self) -> Group {
+        // Whose loss the design is made for sets most in motion.
+        if !self.palette.expendable.is_empty() && self.below(3) == 0 {
+            let one_of = self.pick(&self.palette.expendable);
+            return self.pick(&one_of);
+        }
+        if self.focus.is_empty() || self.below(4) == 0 {
+            return self.pick(&self.palette.targets);
+        }
+        let nth = self.index(self.focus.len());
+        self.focus[nth].clone()
     }
 
     /// Log-uniform between the two: short and long ones alike.
@@ -87,19 +107,42 @@ impl<'a> Drawer<'a> {
     /// That moment, or one before it: what led there was under way then.
     pub fn about(&mut self, moment: SimDuration) -> SimDuration {
         let ms = SimDuration::from_millis;
-        let before = if self.below(2) == 0 { self.span(ms(1), ms(5_000)) } else { ms(0) };
-        moment.saturating_sub(before)
+        let before = match self.below(4) {
+            0 => self.span(ms(1), ms(5_000)),
+            1 => SimDuration::from_micros(1), // the step itself meets the fault
+            _ => SimDuration::ZERO,
+        };
+        moment.saturating_sub(before).max(SOONEST)
     }
 
     /// More faults beside those of a plan, beginning at `from` on the scenario's clock at the
     /// earliest.
     pub fn plan(&mut self, beside: &[Fault], from: SimDuration) -> Vec<Fault> {
+        self.plan_from(beside, from, None)
+    }
+
+    /// The same, with the first of them aimed at a moment.
+    pub fn plan_at(&mut self, beside: &[Fault], moment: &Moment) -> Vec<Fault> {
+        self.plan_from(beside, moment.at, Some(moment))
+    }
+
+    fn plan_from(
+        &mut self,
+        beside: &[Fault],
+        from: SimDuration,
+        aim: Option<&Moment>,
+    ) -> Vec<Fault> {
         let families = self.swarm();
         let window = SimDuration::from_secs(self.pick(&WINDOWS_S));
-        let count = 1 + self.below(FAULTS_MAX).min(self.below(FAULTS_MAX));
+        let count = 1 + self.below(if beside.is_empty() { FAULTS_MAX } else { FAULTS_MAX / 2 });
         let mut all = beside.to_vec();
         for _ in 0..count {
             let fault = self.fault(&families, (from, window), &all);
+            let fault = match (all[beside.len()..].last(), aim) {
+                (None, Some(moment)) => self.aim(fault, moment),
+                (Some(last), _) if self.below(3) != 0 => self.relate(fault, last, &all),
+                _ => fault,
+            };
             all.push(fault);
         }
         all.extend(self.climate(&all, (from, window)));
@@ -119,7 +162,7 @@ impl<'a> Drawer<'a> {
         let at = self.index(plan.len());
         match self.below(5) {
             0 if 1 < plan.len() => drop(plan.remove(at)),
-            0 | 1 => plan.push(fresh),
+            0 | 1 => plan.push(self.relate(fresh, &plan[at], &plan)),
             // Whoever sets it off, or passes a mark, is no target for another trigger.
             2 if matches!(plan[at].target.of, Group::Actor | Group::Everything) => plan[at] = fresh,
             2 => plan[at].when = self.when(&plan[at].kind.clone(), (from, window)),
@@ -202,7 +245,14 @@ impl<'a> Drawer<'a> {
     }
 
     fn reach(&mut self, direction: Direction) -> Reach {
-        Reach { from: vec![self.pick(&self.palette.others)], except: Vec::new(), direction }
+        let mut from = vec![self.pick(&self.palette.others)];
+        if self.below(2) == 0 {
+            // Who has lost its peers and its judges may still hear its clients.
+            for role in &self.palette.roles {
+                from.extend((self.below(2) == 0 && !from.contains(role)).then(|| role.clone()));
+            }
+        }
+        Reach { from, except: Vec::new(), direction }
     }
 
     /// A plan has a pace: what begins soon ends soon, mostly. Or it ends when others have gone on
@@ -219,8 +269,11 @@ impl<'a> Drawer<'a> {
             let window = Window { since: SimDuration::ZERO, before };
             return End::On(When { trigger, window, ..When::at(self.late()) });
         }
-        let longest = if self.below(4) == 0 { SimDuration::from_secs(40) } else { window };
-        End::After(self.span(SimDuration::from_millis(50), longest))
+        End::After(match self.below(4) {
+            // Long enough for others to give it up.
+            0 => self.span(SimDuration::from_secs(8), SimDuration::from_secs(60)),
+            _ => self.span(SimDuration::from_millis(50), window),
+        })
     }
 
     /// A step of a protocol; often one by which somebody takes or loses a role.
@@ -262,7 +315,7 @@ impl<'a> Drawer<'a> {
                 let trigger = self.step().nth(self.nth(8));
                 When { trigger, window, ..When::at(self.late()) }
             }
-            _ => When::at(at),
+            _ => When::at(at.max(SOONEST)),
         }
     }
 
@@ -347,9 +400,32 @@ mod tests {
                 assert!(window.before.is_none_or(|before| window.since < before));
             }
         }
-        // A one-way cut is a cut, nobody is wiped, and two devices can be slow.
-        assert_eq!(kinds.len(), 21, "{kinds:?}");
+        // A one-way cut is a cut, nobody is wiped, two devices can be slow, some are supervised.
+        assert_eq!(kinds.len(), 22, "{kinds:?}");
         assert_eq!(triggers.len(), 3);
+    }
+
+    #[test]
+    fn no_drawn_command_is_taken_for_one_that_brings_a_design_up() {
+        let palette = palette();
+        for ordinal in 0..20_000 {
+            let mut draws = Drawer::new(&palette, 7, ordinal);
+            let plan = draws.plan(&[], SimDuration::ZERO);
+            let moment = Moment { at: draws.about(SimDuration::ZERO), by: Group::Everything };
+            let more = [draws.changed(&plan, SimDuration::ZERO), draws.plan_at(&plan, &moment)];
+            assert!(!more.iter().flatten().any(Fault::brings_up), "{more:?}");
+        }
+    }
+
+    /// Independent moments would never fall so.
+    #[test]
+    fn in_many_plans_one_goes_as_another_comes_back() {
+        let palette = palette();
+        let is_relay = |two: &[Fault]| {
+            two[0].until == End::After(two[1].when.after.saturating_sub(two[0].when.after))
+        };
+        let plans = (0..500).map(|nth| Drawer::new(&palette, 7, nth).plan(&[], SimDuration::ZERO));
+        assert!(25 < plans.filter(|plan| plan.windows(2).any(is_relay)).count());
     }
 
     #[test]

@@ -24,7 +24,20 @@ const HOMES: &[(&str, &[&str])] = &[
     ("rand_chacha", &["engine::dice"]),
     (
         "serde",
-        &["engine", "history", "measure", "oracle", "runner", "scenario::prices", "systems::piped"],
+        &[
+            "engine",
+            "history",
+            "measure",
+            "oracle",
+            "runner",
+            "campaign::fuzz::leg",
+            "campaign::long_horizon",
+            "report::shard",
+            "cli::parts",
+            "scenario::hazards",
+            "scenario::prices",
+            "systems::piped",
+        ],
     ),
     ("serde_json", &["scenario", "report", "cli", "systems::piped"]), // a format of its own each
     ("shlex", &["cli::common"]),

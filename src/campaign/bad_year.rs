@@ -1,4 +1,4 @@
-//! Horizon: many years of a design, put together from the runs of its disasters.
+//! Bad year: many years of a design, put together from the runs of its disasters.
 //!
 //! Each disaster strikes after exponential times about the mean that its file gives, and a strike
 //! is one of its runs. A mean year tells what to expect; bad years are what objectives fail in.

@@ -1,0 +1,98 @@
+//! Parts: a campaign of independent pieces runs whole, or in part, or has run in parts already.
+//!
+//! Here: the flag `--shard`; the file of a part; the pieces of all parts in their order.
+//! Never here: what a piece is; which files belong together (`merge`).
+//! Modelled on: `cargo nextest --partition`; DESIGN 8.
+
+use std::path::Path;
+
+use clap::Args;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::json;
+
+use super::Failure;
+use super::common::{OutputStyle, write_file};
+use super::compare::models;
+use crate::campaign::part::{Part, interleave};
+use crate::report::shard::{self, Shard};
+use crate::systems::Registry;
+
+/// Flags of every campaign that can be cut.
+#[derive(Args, Default)]
+pub(super) struct PartArgs {
+    /// Run this part only, the third of eight say, and keep it in a file for `hadr merge`
+    #[arg(long, value_name = "3/8", value_parser = part, help_heading = "Reproduction")]
+    pub(super) shard: Option<Part>,
+
+    /// Under `hadr merge`: all parts in their order, each with its path.
+    #[arg(skip)]
+    pub(super) merged: Vec<(String, Shard)>,
+}
+
+/// `3/8`.
+fn part(text: &str) -> Result<Part, String> {
+    let read =
+        text.split_once('/').and_then(|(nth, of)| Some((nth.parse().ok()?, of.parse().ok()?)));
+    let part = read.filter(|(nth, of): &(u64, u64)| (1..=*of).contains(nth));
+    part.map(|(nth, of)| Part { nth: nth - 1, of }).ok_or("expected 1/8 to 8/8, say".to_string())
+}
+
+/// The whole.
+pub(super) struct Campaign<'a> {
+    /// What runs it on one machine.
+    pub(super) command: String,
+    /// Hashes of what was read for it.
+    pub(super) inputs: Vec<u64>,
+    /// How many it has.
+    pub(super) pieces: u64,
+    pub(super) registry: &'a Registry,
+    /// Where a part is kept, and how that is told.
+    pub(super) out: (&'a Path, &'a OutputStyle),
+}
+
+impl PartArgs {
+    /// What is to be run here.
+    pub(super) fn part(&self) -> Part {
+        self.shard.unwrap_or(Part::WHOLE)
+    }
+
+    /// All pieces; `run` makes those of [`Self::part`]. `None`: it was a part, and is kept.
+    pub(super) fn gather<T: Serialize + DeserializeOwned>(
+        &self,
+        campaign: &Campaign<'_>,
+        run: impl FnOnce() -> Result<Vec<T>, Failure>,
+    ) -> Result<Option<Vec<T>>, Failure> {
+        let bad = |why: &str| Failure::BadInput(why.to_string());
+        let asked = json!({
+            "version": env!("CARGO_PKG_VERSION"),
+            "models": models(campaign.registry),
+            "command": campaign.command,
+            "inputs": campaign.inputs,
+        });
+        if let Some((_, first)) = self.merged.first() {
+            if first.asked != asked {
+                return Err(bad(
+                    "the scenarios or hadr itself have changed since the parts were run",
+                ));
+            }
+            let read = |(path, shard): &(String, Shard)| {
+                shard.pieces().map_err(|why| bad(&format!("{path}: {why}")))
+            };
+            let parts = self.merged.iter().map(read).collect::<Result<_, _>>()?;
+            let whole = interleave(parts, campaign.pieces);
+            return whole.map(Some).ok_or_else(|| bad("a part lacks some of its runs"));
+        }
+        let pieces = run()?;
+        let Some(part) = self.shard else { return Ok(Some(pieces)) };
+        if (pieces.len() as u64) < part.size(campaign.pieces) {
+            return Err(bad("the part is not finished, and nothing is kept"));
+        }
+        let text = shard::write(&asked, part, &pieces);
+        let (folder, style) = campaign.out;
+        let path = folder.join(format!("shard-{}-of-{}.jsonl", part.nth + 1, part.of));
+        write_file(&path, text.map_err(|error| bad(&format!("the part: {error}")))?)?;
+        style.print(&path.display().to_string());
+        Ok(None)
+    }
+}

@@ -1,0 +1,180 @@
+//! Years: a design whose hosts, racks and sites fail at any time.
+//!
+//! Here: the flags of `hadr years`, the folder it fills.
+//! Never here: draws, statistics (`campaign::long_horizon`).
+//! Modelled on: DESIGN 8.
+
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use clap::{Args, value_parser};
+
+use super::campaign::{progress_bar, stopped_by_user};
+use super::common::{
+    Format, OutputArgs, SetArgs, complain, quoted, read_assumed, read_scenario, write_files,
+};
+use super::parts::{Campaign, PartArgs};
+use super::{Failure, Outcome};
+use crate::campaign::long_horizon::episode::Exposure;
+use crate::campaign::long_horizon::estimate::estimate;
+use crate::campaign::long_horizon::{Lived, Replication, costs, horizon, replicate};
+use crate::campaign::pool::Pool;
+use crate::engine::digest::hash;
+use crate::report;
+use crate::runner::{Session, Watch};
+use crate::scenario::hazards::{HAZARDS, Hazard};
+use crate::scenario::{Scenario, Vocabulary, written};
+use crate::systems::Registry;
+
+/// Estimate the availability of a design whose hosts, racks and sites fail at any time
+///
+/// Only episodes are simulated: from one failure until everything is repaired, with whatever fails
+/// meanwhile. Those in which two or three failures concern the same role are too rare to wait for;
+/// they are drawn by splitting, and count as much as they are likely.
+#[derive(Args)]
+#[command(after_long_help = super::EXIT_STATUS)]
+pub(super) struct YearsArgs {
+    /// An architecture
+    design: String,
+
+    /// What fails how often, and for how long: edit what `hadr list hazards` prints
+    #[arg(long, value_name = "FILE", help_heading = "Scenario")]
+    hazards: Option<String>,
+
+    #[command(flatten)]
+    set: SetArgs,
+
+    /// Replications; each runs episodes of every hazard and depth
+    #[arg(long, value_name = "N", default_value_t = 60, help_heading = "Reproduction",
+          value_parser = value_parser!(u64).range(2..))]
+    runs: u64,
+
+    /// Seed of the first replication; the k-th has this plus k
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
+    seed: u64,
+
+    #[command(flatten)]
+    pub(super) parts: PartArgs,
+
+    /// Threads; all cores if nothing is said
+    #[arg(long, value_name = "N", help_heading = "Output")]
+    jobs: Option<NonZeroUsize>,
+
+    /// Write summary.json and the worst episodes, as disasters, there
+    #[arg(long, value_name = "DIR", default_value = "reports/out/years", help_heading = "Output")]
+    pub(super) out: PathBuf,
+
+    #[command(flatten)]
+    pub(super) output: OutputArgs,
+}
+
+impl YearsArgs {
+    fn command(&self, name: &str, flags: &[(&str, String)]) -> String {
+        let mut words = ["hadr", name, &self.design].map(str::to_string).to_vec();
+        let sets = self.set.sets.iter().map(|set| ("--set", set.clone()));
+        words
+            .extend(sets.chain(flags.to_vec()).flat_map(|(flag, value)| [flag.to_string(), value]));
+        quoted(&words)
+    }
+
+    fn reproduce(&self) -> String {
+        let mut flags = vec![("--runs", self.runs.to_string()), ("--seed", self.seed.to_string())];
+        flags.extend(self.hazards.clone().map(|file| ("--hazards", file)));
+        self.command("years", &flags)
+    }
+
+    fn simulate(
+        &self,
+        (design, all): (&Arc<Scenario>, &[Exposure]),
+        registry: &Arc<Registry>,
+    ) -> Result<Vec<Replication>, Failure> {
+        let opened = Session::open(design.clone(), registry.clone(), self.seed, Watch::default());
+        opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.design)))?;
+        let numbers: Vec<u64> = self.parts.part().numbers(self.runs).collect();
+        let bar = progress_bar(numbers.len() as u64, self.output.style.quiet);
+        let progress = |done: usize| bar.set_position(done as u64);
+        let pool = Pool { jobs: self.jobs, progress: &progress, stop: &stopped_by_user() };
+        let done = pool.run(numbers.len(), |nth| {
+            let seed = self.seed.wrapping_add(numbers[nth]);
+            let warm = Session::warm_up(design.clone(), registry.clone(), (seed, Watch::default()));
+            let mut warm = warm.expect("it was built before");
+            warm.leave_unexplained();
+            replicate(all, seed, |episode| costs(&warm, all, episode))
+        });
+        bar.finish_and_clear();
+        done.map_err(|panicked| {
+            complain(&panicked.to_string());
+            Failure::Bug(self.reproduce())
+        })
+    }
+
+    fn tell(
+        &self,
+        (design, all): (&Scenario, &[Exposure]),
+        done: &[Replication],
+        words: &Vocabulary,
+    ) -> Outcome {
+        let estimate = estimate(all, done);
+        let disaster = |run: &Lived| {
+            let text = written::tables(&run.episode.faults(all), words).into_bytes();
+            (format!("episodes/{:08x}.toml", hash(&text) >> 32), text)
+        };
+        let repeat = |run: &Lived| {
+            let under = ("--under", self.out.join(disaster(run).0).display().to_string());
+            let horizon = ("--set", format!("run.horizon={}s", horizon(design, &run.episode)));
+            self.command("run", &[under, horizon, ("--seed", run.seed.to_string())])
+        };
+        let tallies = estimate.strata.iter().map(|(.., tally)| tally).chain([&estimate.whole]);
+        let worst = tallies.flat_map(|tally| &tally.services).filter_map(|one| one.worst);
+        let mut files: Vec<_> = worst.map(disaster).collect();
+        let json = report::pretty(&report::years::json(&design.name, &estimate, &repeat));
+        files.push(("summary.json".to_string(), json.clone().into_bytes()));
+        write_files(&self.out, &files)?;
+        match self.output.format {
+            Format::Text => {
+                let page =
+                    report::years::text(&design.name, &estimate, &repeat, self.output.paint());
+                self.output.print(&format!("{page}repeat it: {}", self.reproduce()));
+                self.output
+                    .print(&format!("written: {}/summary.json, episodes", self.out.display()));
+            }
+            Format::Json => self.output.print(&json),
+        }
+        Ok(())
+    }
+}
+
+pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
+    let (words, registry) = (Vocabulary::of(&registry), Arc::new(registry));
+    let bad = |why: &str| Failure::BadInput(format!("{}: {why}", args.design));
+    let design = read_scenario(&args.design, &args.set, &words)?;
+    if !design.is_architecture() {
+        return Err(bad("expected a design without faults of its own; try --set 'fault=[]'"));
+    }
+    if design.loads.is_empty() {
+        return Err(bad("expected a [[workload]]: availability is what clients see"));
+    }
+    let hazards = read_assumed(args.hazards.as_deref(), HAZARDS, Hazard::read)?;
+    let all = Exposure::of(&design, &hazards).map_err(|why| bad(&why))?;
+    for hazard in hazards.iter().filter(|hazard| hazard.places(&design).is_empty()) {
+        complain(&format!("{} is left out: clients stand in each of its places", hazard.name));
+    }
+    let campaign = Campaign {
+        command: args.reproduce(),
+        inputs: vec![design.hash, hash(format!("{hazards:?}").as_bytes())],
+        pieces: args.runs,
+        registry: &registry,
+        out: (&args.out, &args.output.style),
+    };
+    let done = args.parts.gather(&campaign, || args.simulate((&design, &all), &registry))?;
+    let Some(done) = done else { return Ok(()) };
+    if (done.len() as u64) < args.runs {
+        complain(&format!(
+            "interrupted: {} of {} replications are finished",
+            done.len(),
+            args.runs
+        ));
+    }
+    if done.len() < 2 { Err(Failure::Status(3)) } else { args.tell((&design, &all), &done, &words) }
+}

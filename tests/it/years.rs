@@ -1,0 +1,181 @@
+//! Years: the long horizon against Markov chains that are solved exactly, and as users start it.
+//!
+//! Here: a solver; three ZooKeeper servers, as a rule of quorums and as the protocol.
+//! Never here: what a design of data centres comes to.
+//! Modelled on: Grassmann, Taksar and Heyman 1985.
+#![expect(clippy::float_arithmetic, clippy::cast_precision_loss, reason = "probabilities")]
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr::campaign::long_horizon::episode::{Episode, Exposure};
+use hadr::campaign::long_horizon::estimate::estimate;
+use hadr::campaign::long_horizon::{Cost, costs, replicate};
+use hadr::engine::time::SimDuration;
+use hadr::runner::{Session, Watch};
+use hadr::scenario::hazards::{HAZARDS, Hazard};
+use serde_json::Value;
+
+use crate::cli::{Folder, KILL, SMALL, outcome};
+use crate::runs::Case;
+
+const YEAR_S: f64 = 31_557_600.0;
+
+fn seconds(span: SimDuration) -> f64 {
+    span.as_nanos() as f64 / 1e9
+}
+
+/// The stationary distribution of a chain with these rates, without a subtraction.
+fn solve(mut rates: Vec<Vec<f64>>) -> Vec<f64> {
+    for last in (1..rates.len()).rev() {
+        let out = rates[last][..last].to_vec();
+        for row in &mut rates[..last] {
+            row[last] /= out.iter().sum::<f64>();
+            let through = row[last];
+            row.iter_mut().zip(&out).for_each(|(rate, on)| *rate += through * on);
+        }
+    }
+    let mut weights = vec![1.0];
+    for next in 1..rates.len() {
+        weights.push(weights.iter().zip(&rates).map(|(weight, row)| weight * row[next]).sum());
+    }
+    weights.iter().map(|weight| weight / weights.iter().sum::<f64>()).collect()
+}
+
+/// Seconds of a year in which so many of three hosts are down, or more. A state has a bit for each
+/// hazard and host; who is brought along fails at once.
+fn exactly(all: &[Exposure], hosts: u32) -> f64 {
+    let states = 1_usize << (3 * all.len());
+    let mut rates = vec![vec![0.0; states]; states];
+    for (state, row) in rates.iter_mut().enumerate() {
+        for bit in 0..3 * all.len() {
+            let Hazard { every, repair, burst_percent, .. } = all[bit / 3].hazard;
+            let (next, burst) = (state ^ 1 << bit, burst_percent as f64 / 100.0);
+            if next < state {
+                row[next] += 1.0 / seconds(repair);
+                continue;
+            }
+            row[next] += (1.0 - burst) / seconds(every);
+            for other in [1, 2].map(|step| bit / 3 * 3 + (bit + step) % 3) {
+                row[next | 1 << other] += burst / 2.0 / seconds(every);
+            }
+        }
+    }
+    let is_bad = |state: usize| hosts <= ((state | state >> 3) & 7).count_ones();
+    YEAR_S * solve(rates).iter().enumerate().filter(|of| is_bad(of.0)).map(|of| of.1).sum::<f64>()
+}
+
+pub(super) fn hazard(every: &str, repair: &str, burst: u32) -> String {
+    format!(
+        "[[hazard]]\nname = '{repair}'\nof = 'host'\nkind = 'cut'\nevery = '{every}'\n\
+         repair = '{repair}'\nburst_percent = {burst}\n"
+    )
+}
+
+fn ensemble(hazards: &str) -> (Case, Vec<Exposure>) {
+    let sets = ["workload=[{service='zk-write',clients=1,rate='10/m'}]", "run.stability=30s"];
+    let case = Case::load("../fuzz/zookeeper", &sets).expect("a committed scenario");
+    let all = Exposure::of(&case.scenario, &Hazard::read(hazards).unwrap()).unwrap();
+    (case, all)
+}
+
+/// Services "1" to "3" are away while so many hosts are down.
+fn by_rule(episode: &Episode) -> BTreeMap<String, Cost> {
+    let failures = || episode.failures.iter();
+    let turns: BTreeSet<_> = failures().flat_map(|one| [one.from, one.until]).collect();
+    let mut costs = BTreeMap::<String, Cost>::new();
+    for (from, until) in turns.iter().zip(turns.iter().skip(1)) {
+        let down = failures().filter(|one| (one.from..one.until).contains(from));
+        for hosts in 1..=down.map(|one| one.place).collect::<BTreeSet<_>>().len() {
+            costs.entry(hosts.to_string()).or_default().away += until.saturating_sub(*from);
+        }
+    }
+    costs
+}
+
+#[test]
+fn the_solver_knows_two_of_three() {
+    let (_, all) = ensemble(&hazard("100h", "2h", 0));
+    assert!((1.0 - exactly(&all, 2) / YEAR_S - 0.998_861_7).abs() < 1e-7);
+}
+
+/// In the first all three are down for a thousand-millionth of the time; in the last, episodes take
+/// half of it. Within |z| < 5, as all of theory.
+#[test]
+fn splitting_finds_what_the_chain_says_however_rare() {
+    let two_kinds = hazard("300d", "1d", 0) + &hazard("900d", "2d", 0);
+    for hazards in
+        [hazard("1000d", "1d", 0), two_kinds, hazard("300d", "2d", 20), hazard("4d", "1d", 0)]
+    {
+        let (_, all) = ensemble(&hazards);
+        let done: Vec<_> = (0..120).map(|seed| replicate(&all, seed, by_rule)).collect();
+        let services = estimate(&all, &done).whole.services;
+        assert_eq!(services.len(), 3);
+        for (found, hosts) in services.iter().zip(1..) {
+            let (away, doubt) = (seconds(found.away), seconds(found.give_or_take));
+            let exact = exactly(&all, hosts);
+            println!("{hosts} down: {away:.4} ± {doubt:.4} s a year, exactly {exact:.4}");
+            assert!((away - exact).abs() < 2.5 * doubt && doubt < 0.35 * exact, "{hazards}");
+        }
+    }
+}
+
+/// Elections cost seconds, and a lost quorum a quarter of an hour.
+#[test]
+fn an_ensemble_is_away_while_the_chain_has_no_quorum() {
+    let (Case { scenario, registry }, all) = ensemble(&hazard("20d", "30m", 0));
+    let warm = Session::warm_up(scenario, registry, (0, Watch::default())).unwrap();
+    let overlaps = |episode: &Episode| match episode.failures.len() {
+        1 => BTreeMap::new(),
+        _ => costs(&warm, &all, episode).into_iter().chain(by_rule(episode)).collect(),
+    };
+    let done: Vec<_> = (0..40).map(|seed| replicate(&all, seed, overlaps)).collect();
+    let services = estimate(&all, &done).whole.services;
+    let [_, rule, _, real] = &services[..] else { panic!("{services:?}") };
+    let (away, doubt, exact) = (seconds(real.away), seconds(real.give_or_take), exactly(&all, 2));
+    println!("{away:.1} ± {doubt:.1} s a year; by rule {} s, exactly {exact:.1} s", rule.away);
+    assert!((away - exact).abs() < 2.0 * doubt);
+    assert!((away / seconds(rule.away) - 1.0).abs() < 0.1, "in the same episodes");
+}
+
+#[test]
+fn users_and_what_leads_them_never_fail() {
+    let case = Case::load("../architectures/sites/warm-standby", &[]).unwrap();
+    let all = Exposure::of(&case.scenario, &Hazard::read(HAZARDS).unwrap()).unwrap();
+    let places: Vec<_> = all.iter().map(|one| one.places.len()).collect();
+    assert_eq!(places[2..], [6, 6, 2, 2], "racks and sites");
+}
+
+#[test]
+fn the_worst_episode_is_repeated_by_its_command() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", SMALL);
+    let hazards = folder.file("hazards.toml", &hazard("100d", "1m", 0));
+    let out = folder.path("out").display().to_string();
+    let json = |words: &[&str]| -> Value {
+        let (text, complaints, _) = outcome(&[words, &["--format", "json"]].concat());
+        serde_json::from_str(&text).expect(&complaints)
+    };
+    let year = json(&["years", &design, "--hazards", &hazards, "--runs", "5", "--out", &out]);
+    let worst = &year["year"]["services"][0]["worst"];
+    let command = worst["reproduce"].as_str().expect("it was noticed").replace('\'', "");
+    let run = json(&command.split(' ').skip(1).collect::<Vec<_>>());
+    assert_eq!(run["services"]["hdfs-meta-write"]["unavailable_s"], worst["away_s"]);
+}
+
+#[test]
+fn what_makes_no_years_is_refused() {
+    let folder = Folder::new();
+    for (faults, hazards, said) in [
+        ("", hazard("0s", "1m", 0), "line 5"),
+        ("", hazard("9d", "8d", 0), "expected 1s to 7d"),
+        ("", hazard("9d", "1m", 101), "expected 0 to 100"),
+        ("", hazard("1h", "2h", 0), "more than one place is down"),
+        ("", "hazard = []".to_string(), "no hazard finds a place"),
+        (KILL, hazard("9d", "1m", 0), "without faults of its own"),
+    ] {
+        let design = folder.file("design.toml", &format!("{SMALL}{faults}"));
+        let hazards = folder.file("hazards.toml", &hazards);
+        let (_, complaint, status) = outcome(&["years", &design, "--hazards", &hazards]);
+        assert!(status == 2 && complaint.contains(said), "{complaint}");
+    }
+}
