@@ -1,5 +1,6 @@
 //! How cost grows: events per second against processes (heartbeats) and against pending events
-//! (PHOLD), as a table and as a picture, `reports/out/growth.svg`.
+//! (PHOLD); what a run of a design takes against its DataNodes, and a year of it against its data.
+//! As tables, and as pictures in `reports/out`.
 #![expect(
     clippy::print_stdout,
     clippy::disallowed_types,
@@ -14,11 +15,17 @@ mod cases;
 use std::error::Error;
 use std::time::Instant;
 
+use hadr::campaign::bill::bill;
 use hadr::engine::time::{SimDuration, SimTime};
+use hadr::scenario::prices::{PRICES, Prices};
+use hadr::systems::Registry;
 use plotters::prelude::*;
 
 const EVENTS: u64 = 500_000;
 const REPEATS: usize = 7;
+const SITES: &str = "../architectures/sites";
+/// Okabe and Ito's.
+const COLOURS: [(u8, u8, u8); 4] = [(0, 114, 178), (213, 94, 0), (0, 158, 115), (204, 121, 167)];
 
 /// The best of seven, since others use the machine too: millions of events per second of a case
 /// that has so many in a second.
@@ -34,59 +41,105 @@ fn rate(name: &str, set: &str, events_a_second: u64) -> f64 {
     (0..REPEATS).map(one).fold(0.0, f64::max)
 }
 
-/// Its name, colour and points.
-type Curve = (&'static str, RGBColor, Vec<(f64, f64)>);
+/// The best of three: seconds of a whole run in which a rack is lost for half an hour.
+fn rack_loss(design: &str, datanodes: &str) -> f64 {
+    let fault = "fault=[{kind='power-loss',target='rack:a',at='0s',for='30m'}]";
+    let sets = [fault, datanodes].map(str::to_string);
+    let one = |_| {
+        let start = Instant::now();
+        std::hint::black_box(cases::open(&format!("{SITES}/{design}"), &sets).finish());
+        start.elapsed().as_nanos() as f64 / 1e9
+    };
+    (0..3).map(one).fold(f64::MAX, f64::min)
+}
 
-fn draw(curves: &[Curve]) -> Result<String, Box<dyn Error>> {
-    let mut svg = String::new();
-    {
-        let area = SVGBackend::with_string(&mut svg, (720, 400)).into_drawing_area();
-        area.fill(&WHITE)?;
-        let highest = curves.iter().flat_map(|curve| &curve.2).map(|at| at.1).fold(0.0, f64::max);
-        let mut chart = ChartBuilder::on(&area)
-            .margin(16)
-            .x_label_area_size(40)
-            .y_label_area_size(50)
-            .build_cartesian_2d((10.0..6e6_f64).log_scale(), 0.0..highest * 1.1)?;
-        let mut mesh = chart.configure_mesh();
-        mesh.light_line_style(TRANSPARENT).x_label_formatter(&|size| size.to_string());
-        mesh.x_desc("processes, or pending events").y_desc("million events per second").draw()?;
-        for (name, colour, points) in curves {
-            chart.draw_series(LineSeries::new(points.iter().copied(), colour.stroke_width(2)))?;
-            let last = points.last().copied().unwrap_or_default();
-            let style = ("sans-serif", 13).into_font().color(colour);
-            let beside = (last.0 * 1.2, last.1 + highest / 60.0);
-            chart.draw_series([Text::new((*name).to_string(), beside, style)])?;
-        }
-        area.present()?;
+/// Millions a year, at the stock prices.
+fn price(design: &str, stored_tb: u32) -> f64 {
+    let design = cases::scenario(&format!("{SITES}/{design}"), &[], &Registry::builtin());
+    let mut prices = Prices::read(PRICES).expect("ours");
+    let data = &mut prices.data;
+    data.written_tb_a_day = (data.written_tb_a_day * stored_tb).div_ceil(data.stored_tb);
+    data.stored_tb = stored_tb;
+    bill(&design.topology, &prices).a_year as f64 / 1e6
+}
+
+/// Its name and points.
+type Curve = (&'static str, Vec<(f64, f64)>);
+
+fn measure(name: &'static str, sizes: &[u32], value: impl Fn(u32) -> f64) -> Curve {
+    let point = |size: &u32| {
+        let value = value(*size);
+        println!("{name:<32} {size:>9} {value:>7.2}");
+        (f64::from(*size), value)
+    };
+    (name, sizes.iter().map(point).collect())
+}
+
+fn draw(name: &str, [across, up]: [&str; 2], curves: &[Curve]) -> Result<(), Box<dyn Error>> {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/reports/out");
+    std::fs::create_dir_all(folder)?;
+    let path = format!("{folder}/{name}.svg");
+    let area = SVGBackend::new(&path, (720, 400)).into_drawing_area();
+    area.fill(&WHITE)?;
+    let points = || curves.iter().flat_map(|curve| &curve.1);
+    let sizes = curves[0].1[0].0..points().map(|at| at.0).fold(0.0, f64::max);
+    let highest = points().map(|at| at.1).fold(0.0, f64::max);
+    let mut chart = ChartBuilder::on(&area)
+        .margin(24)
+        .x_label_area_size(40)
+        .y_label_area_size(50)
+        .build_cartesian_2d(sizes.log_scale(), 0.0..highest * 1.25)?;
+    let font = ("sans-serif", 15);
+    let mut mesh = chart.configure_mesh();
+    mesh.light_line_style(TRANSPARENT).x_label_formatter(&|size| size.to_string());
+    mesh.label_style(font).x_desc(across).y_desc(up).draw()?;
+    for ((name, points), (red, green, blue)) in curves.iter().zip(COLOURS) {
+        let stroke = RGBColor(red, green, blue).stroke_width(2);
+        let line = chart.draw_series(LineSeries::new(points.iter().copied(), stroke))?;
+        line.label(*name).legend(move |(x, y)| PathElement::new([(x, y), (x + 20, y)], stroke));
     }
-    Ok(svg)
+    let mut legend = chart.configure_series_labels();
+    legend
+        .position(SeriesLabelPosition::UpperLeft)
+        .background_style(WHITE)
+        .label_font(font)
+        .draw()?;
+    area.present()?;
+    println!("{up} against {across}: {path}\n");
+    Ok(())
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let measure = |name: &str, sizes: &[u32], rate: &dyn Fn(u32) -> f64| {
-        let point = |size: &u32| {
-            let rate = rate(*size);
-            println!("{name} {size:>9} {rate:>7.2} M events/s");
-            (f64::from(*size), rate)
-        };
-        sizes.iter().map(point).collect::<Vec<_>>()
-    };
-    let nodes = measure("processes", &[10, 30, 100, 300, 1_000, 2_000, 5_000], &|size| {
+    let nodes = measure("heartbeats", &[10, 30, 100, 300, 1_000, 2_000, 5_000], |size| {
         let set = format!("topology.roles.heartbeat-node={size}");
         rate("workloads/heartbeats", &set, 4 * u64::from(size))
     });
-    let pending = measure("pending  ", &[10, 100, 1_000, 10_000, 100_000, 1_000_000], &|size| {
+    let pending = measure("PHOLD", &[10, 100, 1_000, 10_000, 100_000, 1_000_000], |size| {
         // An event waits for 1.1 s in the mean.
         let set = format!("sizes.phold-events={size}");
         rate("workloads/phold", &set, (u64::from(size) * 10 / 11).max(1))
     });
-    let blue = RGBColor(0, 114, 178);
-    let orange = RGBColor(213, 94, 0);
-    let svg = draw(&[("heartbeats", blue, nodes), ("PHOLD", orange, pending)])?;
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/reports/out");
-    std::fs::create_dir_all(folder)?;
-    std::fs::write(format!("{folder}/growth.svg"), svg)?;
-    println!("{folder}/growth.svg");
-    Ok(())
+    draw(
+        "growth",
+        ["processes, or pending events", "million events per second"],
+        &[nodes, pending],
+    )?;
+
+    let designs = [("single-site-ha", ""), ("warm-standby", ".0"), ("three-city-five-centre", "")];
+    let runs = designs.map(|(design, main)| {
+        measure(design, &[10, 20, 50, 100, 200, 500], |size| {
+            rack_loss(design, &format!("topology.roles.datanode{main}.count={size}"))
+        })
+    });
+    draw("growth-run", ["DataNodes, each a process", "seconds of one core a run"], &runs)?;
+
+    let designs = [
+        "single-site-ha",
+        "warm-standby",
+        "three-city-five-centre",
+        "metro-active-active-remote-warm",
+    ];
+    let sizes = [100, 200, 500, 1_000, 2_000, 3_000, 5_000, 7_000, 10_000];
+    let bills = designs.map(|design| measure(design, &sizes, |size| price(design, size)));
+    draw("growth-bill", ["terabytes before replication", "million EUR a year"], &bills)
 }
