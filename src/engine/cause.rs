@@ -98,16 +98,13 @@ impl Ring {
         self.chunks.len().saturating_sub(1) * Ring::CHUNK + last
     }
 
-    #[inline]
+    #[inline(always)]
     fn push(&mut self, cause: Cause) {
-        match self.chunks.last_mut().filter(|last| last.len() < Ring::CHUNK) {
-            Some(last) => last.push(cause),
-            None => {
-                let mut chunk = Vec::with_capacity(Ring::CHUNK);
-                chunk.push(cause);
-                self.chunks.push(chunk);
-            }
+        if self.chunks.last().is_none_or(|last| last.len() == Ring::CHUNK) {
+            std::hint::cold_path();
+            self.chunks.push(Vec::with_capacity(Ring::CHUNK));
         }
+        self.chunks.last_mut().expect("there is one").push(cause);
     }
 
     fn get(&self, at: usize) -> Option<&Cause> {
@@ -194,7 +191,7 @@ impl Causes {
         self.recording
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn record(&mut self, cause: Cause) {
         if self.ring.len() < self.most {
             self.ring.push(cause);

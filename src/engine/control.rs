@@ -247,6 +247,11 @@ impl World {
         self.core.processes[process.index()].volume.install(file, single(record));
     }
 
+    /// An operator lists a process's files of a kind.
+    pub fn files(&self, process: ProcessId, kind: &'static str) -> Vec<FileName> {
+        self.core.processes[process.index()].volume.names(kind)
+    }
+
     /// A copy of a process's files as they are now.
     pub fn image_of_disk(&self, process: ProcessId) -> DiskImage {
         DiskImage(self.core.processes[process.index()].volume.clone())

@@ -370,7 +370,7 @@ impl Core {
     }
 
     /// Keeps the cause of the event that began, if anybody wants causes.
-    #[inline]
+    #[inline(always)]
     pub(super) fn bind(&mut self, process: ProcessId, bound: &Bound, what: What) {
         if self.causes.recording() {
             let Bound { cause, gate, .. } = *bound;
@@ -378,8 +378,14 @@ impl Core {
         }
     }
 
+    /// The same for an input.
+    #[inline(never)] // its cause is written where it is kept, and outside the loop
+    pub(super) fn bind_input(&mut self, process: ProcessId, bound: &Bound, input: &Input) {
+        self.bind(process, bound, self.what(*input, bound));
+    }
+
     /// What an input is to a path.
-    #[inline]
+    #[inline(always)]
     pub(super) fn what(&self, input: Input, bound: &Bound) -> What {
         match input {
             Input::Started => What::Started,

@@ -243,9 +243,9 @@ impl<'a> Ctx<'a> {
         self.core.slabs.take::<I>(slot)
     }
 
-    /// Whether a command is one of this interface, for processes that know several.
-    pub fn is<I: Interface>(&mut self, slot: Slot) -> bool {
-        self.core.slabs.interface::<I>() == slot.interface
+    /// Whether a message is one of this interface, for processes that know several.
+    pub fn is<I: Interface>(&self, slot: Slot) -> bool {
+        self.core.slabs.is::<I>(slot)
     }
 
     /// Looks at a message that has not been taken.

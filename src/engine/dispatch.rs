@@ -202,7 +202,7 @@ impl World {
     fn deliver(&mut self, process: ProcessId, input: Input, bound: &Bound) {
         self.core.begin();
         if self.core.causes.recording() {
-            self.core.bind(process, bound, self.core.what(input, bound));
+            self.core.bind_input(process, bound, &input);
         }
         let (kind, arg) = match input {
             Input::Started => (2, 0),

@@ -4,6 +4,8 @@
 //! Never here: what is transferred.
 //! Modelled on: flow-level models of SimGrid (max-min fairness).
 
+use std::collections::BTreeMap;
+
 use super::core::Core;
 use super::event::Event;
 use super::event_list::Handle;
@@ -41,16 +43,21 @@ struct Flow {
 #[derive(Clone, Default)]
 pub(super) struct Flows {
     running: Vec<Flow>,
+    loads: BTreeMap<Wire, Load>,
     last: u32,
     updated: SimTime,
     due: Option<Handle>,
 }
 
-impl Flow {
-    /// The share of a wire that it takes for each byte a second; 0: it does not cross it.
-    fn cost(&self, wire: Wire) -> u128 {
-        self.crossings.iter().find(|(crossed, _)| *crossed == wire).map_or(0, |(_, cost)| *cost)
-    }
+/// What flows make of one wire.
+#[derive(Clone, Copy, Default)]
+struct Load {
+    /// Its share that they take.
+    used: u128,
+    /// How many move on it.
+    moving: u128,
+    /// What one more byte a second would take, for all that may still become faster.
+    rising: u128,
 }
 
 impl Flows {
@@ -67,16 +74,8 @@ impl Flows {
     /// How long a message takes that shares a wire with the flows: it gets what they leave, and no
     /// less than any of them.
     pub(super) fn slow(&self, alone: SimDuration, wire: Wire) -> SimDuration {
-        let crossing = self.running.iter().filter(|flow| flow.rate != 0 && flow.cost(wire) != 0);
-        let (mut used, mut sharing) = (0, 1);
-        for flow in crossing {
-            used += u128::from(flow.rate) * flow.cost(wire);
-            sharing += 1;
-        }
-        if sharing == 1 {
-            return alone;
-        }
-        let share = WHOLE.saturating_sub(used).max(WHOLE / sharing);
+        let Some(Load { used, moving, .. }) = self.loads.get(&wire) else { return alone };
+        let share = WHOLE.saturating_sub(*used).max(WHOLE / (moving + 1));
         let ns = u128::from(alone.as_nanos()) * WHOLE / share;
         SimDuration::from_nanos(u64::try_from(ns).unwrap_or(u64::MAX))
     }
@@ -182,7 +181,7 @@ impl Core {
 
     fn plan_flows(&mut self) {
         let flows = &mut self.flows.running;
-        fill(flows);
+        self.flows.loads = fill(flows);
         let left = |flow: &Flow| {
             let ns = u128::from(flow.bytes_left) * 1_000_000_000 / u128::from(flow.rate);
             SimDuration::from_nanos(u64::try_from(ns).unwrap_or(u64::MAX).saturating_add(1))
@@ -199,29 +198,34 @@ impl Core {
 }
 
 /// Progressive filling: raise all rates together; who meets its cap or a full wire stays.
-fn fill(flows: &mut [Flow]) {
-    for flow in flows.iter_mut() {
-        flow.rate = 0;
+fn fill(flows: &mut [Flow]) -> BTreeMap<Wire, Load> {
+    flows.iter_mut().for_each(|flow| flow.rate = 0);
+    let mut open: Vec<&mut Flow> = flows.iter_mut().filter(|flow| !flow.stalled).collect();
+    let mut loads: BTreeMap<Wire, Load> = BTreeMap::new();
+    for (wire, cost) in open.iter().flat_map(|flow| &flow.crossings) {
+        loads.entry(*wire).or_default().rising += cost;
     }
-    let mut open: Vec<usize> = (0..flows.len()).filter(|at| !flows[*at].stalled).collect();
     // How much faster all that are open may become before this one has to stay.
-    let room = |at: usize, open: &[usize], flows: &[Flow]| -> u64 {
-        let left = flows[at].crossings.iter().map(|(wire, _)| {
-            let used: u128 =
-                flows.iter().map(|flow| u128::from(flow.rate) * flow.cost(*wire)).sum();
-            let rising: u128 = open.iter().map(|at| flows[*at].cost(*wire)).sum();
+    let room = |flow: &Flow, loads: &BTreeMap<Wire, Load>| {
+        let left = flow.crossings.iter().map(|(wire, _)| {
+            let Load { used, rising, .. } = loads[wire];
             u64::try_from(WHOLE.saturating_sub(used) / rising).unwrap_or(u64::MAX)
         });
-        left.chain([flows[at].rate_cap - flows[at].rate]).min().unwrap_or(0)
+        left.fold(flow.rate_cap - flow.rate, u64::min)
     };
-    while let Some(step) = open.iter().map(|at| room(*at, &open, flows)).min() {
-        for at in &open {
-            flows[*at].rate += step;
+    while let Some(step) = open.iter().map(|flow| room(flow, &loads)).min() {
+        open.iter_mut().for_each(|flow| flow.rate += step);
+        loads.values_mut().for_each(|load| load.used += u128::from(step) * load.rising);
+        let staying: Vec<_> = open.extract_if(.., |flow| room(flow, &loads) == 0).collect();
+        for flow in staying {
+            for (wire, cost) in &flow.crossings {
+                let load = loads.entry(*wire).or_default();
+                load.rising -= cost;
+                load.moving += u128::from(flow.rate != 0);
+            }
         }
-        let full = |at: &usize| room(*at, &open, flows) == 0;
-        let stay: Vec<usize> = open.iter().copied().filter(full).collect();
-        open.retain(|at| !stay.contains(at));
     }
+    loads
 }
 
 #[cfg(test)]

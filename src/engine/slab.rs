@@ -118,6 +118,12 @@ impl Slabs {
         InterfaceId(u16::try_from(index).expect("interfaces are few"))
     }
 
+    /// Whether a message is one of this interface.
+    #[inline]
+    pub(super) fn is<I: Interface>(&self, slot: Slot) -> bool {
+        self.types[slot.interface.index()].0 == TypeId::of::<I>()
+    }
+
     /// The names of all.
     pub(super) fn names(&self) -> impl Iterator<Item = &'static str> {
         self.types.iter().map(|(_, name)| *name)

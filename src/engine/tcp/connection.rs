@@ -7,6 +7,7 @@
 use std::collections::VecDeque;
 
 use crate::engine::dice::Noise;
+use crate::engine::distributions::Latency;
 use crate::engine::event::Segment;
 use crate::engine::event_list::Handle;
 use crate::engine::id::{InterfaceId, ProcessId};
@@ -21,8 +22,8 @@ pub(super) const RTO_MIN: SimDuration = SimDuration::from_millis(200);
 #[repr(C)]
 #[derive(Clone, Default)]
 pub(super) struct Stream {
-    /// The first word of the next message's draw: made before anybody waits for it.
-    next: u64,
+    /// How long the next message takes: drawn before anybody waits for it. Zero: not yet.
+    next: SimDuration,
     pub(super) last_arrival: SimTime,
     pub(super) waiting: Option<Box<Waiting>>,
     pub(super) sent: u32,
@@ -48,17 +49,29 @@ pub(super) struct Waiting {
 
 impl Stream {
     pub(super) fn new(noise: Noise, link: u16, now: SimTime) -> Stream {
-        let mut stream = Stream { noise, link, last_arrival: now, ..Stream::default() };
-        stream.skip(0);
-        stream
+        Stream { noise, link, last_arrival: now, ..Stream::default() }
     }
 
     /// Numbers a message, and draws how long it takes.
     #[inline(always)]
     pub(super) fn latency(&mut self, link: &LinkOptions) -> SimDuration {
-        let latency = link.latency.of(self.next);
-        self.skip(1);
+        let latency = if self.next.is_zero() { self.draw_late(link) } else { self.next };
+        self.sent = self.sent.wrapping_add(1);
+        self.next = self.draw(link);
         if !link.loss.is_zero() && self.loses_last(link) { latency + RTO_MIN } else { latency }
+    }
+
+    #[inline(always)]
+    fn draw(&self, link: &LinkOptions) -> SimDuration {
+        if let Latency::Fixed(span) = link.latency {
+            return span;
+        }
+        link.latency.of(self.noise.at(u64::from(self.sent.wrapping_add(1))).first())
+    }
+
+    #[inline(never)]
+    fn draw_late(&self, link: &LinkOptions) -> SimDuration {
+        self.draw(link)
     }
 
     #[cold]
@@ -71,13 +84,17 @@ impl Stream {
     #[inline]
     pub(super) fn skip(&mut self, count: u32) {
         self.sent = self.sent.wrapping_add(count);
-        self.next = self.noise.at(u64::from(self.sent.wrapping_add(1))).first();
+        self.next = SimDuration::ZERO;
     }
 
     /// Draws anew from now on.
     pub(super) fn rekey(&mut self, noise: Noise) {
-        self.noise = noise;
-        self.skip(0);
+        (self.noise, self.next) = (noise, SimDuration::ZERO);
+    }
+
+    /// Goes over another link from now on.
+    pub(super) fn reroute(&mut self, link: u16) {
+        (self.link, self.next) = (link, SimDuration::ZERO);
     }
 
     #[inline]

@@ -224,7 +224,8 @@ impl Core {
         let connection = &mut self.conns[slot];
         connection.processes[1] = to;
         for stream in &mut connection.streams {
-            (stream.link, stream.stray) = (link, stray);
+            stream.reroute(link);
+            stream.stray = stray;
         }
     }
 

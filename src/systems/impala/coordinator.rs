@@ -110,8 +110,8 @@ impl Coordinator {
 
     /// Queries that may begin by now do. Gives whether others have to hear of the load.
     pub(super) fn dequeue(&mut self, peers: &mut Peers, ctx: &mut Ctx<'_>) -> bool {
-        let admitted = self.admission.as_mut().map_or_else(Vec::new, Admission::dequeue);
-        for query in admitted {
+        let Some(admission) = &mut self.admission else { return false };
+        for query in admission.dequeue() {
             self.begin(query, peers, ctx);
         }
         self.admission.as_ref().is_some_and(Admission::is_changed)

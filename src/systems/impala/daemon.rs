@@ -25,7 +25,7 @@ use super::subscriber::{Subscriber, Update};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent, Input, Port, Process, Tag};
+use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, Role};
 use crate::protocols::statestore::bugs::Rules;
@@ -52,7 +52,7 @@ pub(super) struct Impalad {
     catalog: Option<Catalog>,
     files: Files,
     /// Who has connected, and to which port.
-    inbound: BTreeMap<Conn, (Port, ProcessId)>,
+    inbound: BTreeMap<Conn, ProcessId>,
     has_grace: bool,
     /// `AreServicesReady`: it knows of a catalogd, and may become a member.
     is_ready: bool,
@@ -173,6 +173,11 @@ impl Impalad {
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
+        if let ConnEvent::Message(slot) = event
+            && ctx.is::<ControlService>(slot)
+        {
+            return self.on_control(conn, ctx.take::<ControlService>(slot), ctx);
+        }
         if self.gossip.as_mut().is_some_and(|gossip| gossip.on_connection(conn, event, ctx)) {
             return;
         }
@@ -187,7 +192,6 @@ impl Impalad {
         }
         match self.peers.links.on_connection(conn, event, ctx) {
             Some(Came::Nothing) => {}
-            Some(Came::Answer(answer)) => self.on_answer(answer, ctx),
             Some(Came::Broken(daemon)) => {
                 let Impalad { coordinator, peers, executor, .. } = self;
                 coordinator.on_broken(daemon, peers, ctx);
@@ -197,40 +201,17 @@ impl Impalad {
         }
     }
 
-    fn on_answer(&mut self, answer: ControlMessage, ctx: &mut Ctx<'_>) {
-        match answer {
-            ControlMessage::Executing(query, executor) => {
-                self.coordinator.on_executing(query, executor);
-            }
-            ControlMessage::Taken(query) => {
-                self.executor.on_taken(query, &mut self.peers.links, ctx)
-            }
-            ControlMessage::Reported(query) => self.executor.forget(query),
-            ControlMessage::Execute { .. }
-            | ControlMessage::TransmitData(_)
-            | ControlMessage::EndDataStream(_)
-            | ControlMessage::Report { .. }
-            | ControlMessage::Cancel(_) => {}
-        }
-    }
-
     fn on_inbound(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
         match event {
-            ConnEvent::Accepted { port, from } => {
-                self.inbound.insert(conn, (port, from));
+            ConnEvent::Accepted { from, .. } => {
+                self.inbound.insert(conn, from);
             }
-            ConnEvent::Message(slot) => match self.inbound.get(&conn).copied() {
-                Some((KRPC_PORT, from)) => {
-                    let message = ctx.take::<ControlService>(slot);
-                    self.on_call(conn, from, message, ctx);
+            ConnEvent::Message(slot) if self.inbound.contains_key(&conn) => {
+                if let Sql::Execute(number, statement) = ctx.take::<ImpalaHiveServer2>(slot) {
+                    self.execute((conn, number), statement, ctx);
                 }
-                Some(_) => {
-                    if let Sql::Execute(number, statement) = ctx.take::<ImpalaHiveServer2>(slot) {
-                        self.execute((conn, number), statement, ctx);
-                    }
-                }
-                None => ctx.discard(slot),
-            },
+            }
+            ConnEvent::Message(slot) => ctx.discard(slot),
             ConnEvent::Connected | ConnEvent::Drained => {}
             ConnEvent::Refused
             | ConnEvent::Unreachable
@@ -360,10 +341,12 @@ impl Impalad {
         }
     }
 
-    fn on_call(&mut self, conn: Conn, from: ProcessId, message: ControlMessage, ctx: &mut Ctx<'_>) {
-        let Impalad { coordinator, peers, executor, files, .. } = self;
+    /// Another daemon calls, or answers.
+    fn on_control(&mut self, conn: Conn, message: ControlMessage, ctx: &mut Ctx<'_>) {
+        let Impalad { coordinator, peers, executor, files, inbound, .. } = self;
         let answer = match message {
             ControlMessage::Execute { query, next, writes } => {
+                let Some(&from) = inbound.get(&conn) else { return };
                 executor.execute((query, next, writes), from, &mut peers.links, ctx);
                 ControlMessage::Executing(query, ctx.me())
             }
@@ -372,16 +355,18 @@ impl Impalad {
                 ControlMessage::Taken(query)
             }
             ControlMessage::Report { query, ending } => {
+                let Some(&from) = inbound.get(&conn) else { return };
                 if let Some(insert) = coordinator.on_report((query, from), ending, peers, ctx) {
                     files.finish(insert, ctx);
                 }
                 ControlMessage::Reported(query)
             }
-            ControlMessage::Cancel(query) => return executor.forget(query),
-            ControlMessage::TransmitData(_)
-            | ControlMessage::Executing(..)
-            | ControlMessage::Taken(_)
-            | ControlMessage::Reported(_) => return,
+            ControlMessage::Cancel(query) | ControlMessage::Reported(query) => {
+                return executor.forget(query);
+            }
+            ControlMessage::Executing(query, by) => return coordinator.on_executing(query, by),
+            ControlMessage::Taken(query) => return executor.on_taken(query, &mut peers.links, ctx),
+            ControlMessage::TransmitData(_) => return,
         };
         ctx.send::<ControlService>(conn, answer);
     }

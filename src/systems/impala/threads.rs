@@ -52,6 +52,7 @@ impl Threads {
 
     /// Who is next, if a thread is free.
     pub(super) fn next(&mut self) -> Option<u64> {
+        self.due.front()?; // asked after every step
         let busy = self.callers.values().filter(|caller| caller.is_busy()).count();
         if busy < self.count { self.due.pop_front() } else { None }
     }

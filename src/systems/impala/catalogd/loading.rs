@@ -18,7 +18,8 @@ use crate::systems::hms::api::{HmsRequest, HmsResponse, TableName};
 impl Catalogd {
     /// `partialObjectFetchAccess_`: so many fetches at a time, those included that wait for tables.
     pub(super) fn serve_fetches(&mut self, ctx: &mut Ctx<'_>) {
-        while self.loading.values().map(Vec::len).sum::<usize>() < self.options.fetches
+        while !self.fetches.is_empty()
+            && self.loading.values().map(Vec::len).sum::<usize>() < self.options.fetches
             && let Some((conn, message)) = self.fetches.pop_front()
         {
             let reset = self.subscriber.topic.reset();
@@ -66,7 +67,8 @@ impl Catalogd {
 
     /// Threads that are free take tables.
     pub(super) fn load(&mut self, ctx: &mut Ctx<'_>) {
-        while self.threads.takes_load()
+        while !self.to_load.is_empty()
+            && self.threads.takes_load()
             && let Some(next) = self.to_load.iter().position(|name| !self.is_loading(*name))
             && let Some(name) = self.to_load.remove(next)
         {

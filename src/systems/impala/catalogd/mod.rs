@@ -258,9 +258,9 @@ impl Catalogd {
     /// Whether it takes what coordinators ask.
     fn serves(&mut self, ctx: &mut Ctx<'_>) -> bool {
         // An event is applied when the tables that it concerns are loaded again.
-        let has_applied = self.to_load.is_empty() && self.threads.loads().next().is_none();
+        let has_applied = || self.to_load.is_empty() && self.threads.loads().next().is_none();
         let is_ready = self.metadata.synced.is_some_and(|event| self.awaited <= event)
-            && (self.awaited == 0 || has_applied);
+            && (self.awaited == 0 || has_applied());
         if let Standing::Prepares(term) = self.standing
             && self.listing.is_none()
             && is_ready
@@ -279,8 +279,8 @@ impl Catalogd {
         if !self.serves(ctx) {
             return;
         }
-        while self.threads.takes_statement()
-            && let Some((conn, message)) = self.waiting.pop_front()
+        while let Some((conn, message)) =
+            self.waiting.pop_front_if(|_| self.threads.takes_statement())
         {
             ctx.invariant("model/catalogd-serves-while-active", self.standing != Standing::Standby);
             if let CatalogMessage::ExecDdl(request, is_synced) = message {

@@ -43,20 +43,21 @@ struct Thread {
 /// All of them.
 #[derive(Clone, Debug)]
 pub(super) struct Threads {
+    /// Made as they are needed.
     all: Vec<Thread>,
+    options: MetaStoreOptions,
     loaders: usize,
 }
 
 impl Threads {
     /// So many of them load tables; one follows events, one resets, one looks how far to come.
     pub(super) fn new(options: &MetaStoreOptions, loaders: usize) -> Threads {
-        let thread = |n: u32| {
-            let base_kind = LIBRARY + n * MetaStoreClient::TIMER_KINDS;
-            let options = MetaStoreOptions { base_kind, ..options.clone() };
-            Thread { metastore: MetaStoreClient::new(options), work: None }
-        };
-        let count = u32::try_from(loaders + STATEMENTS + 3).expect("threads are few");
-        Threads { all: (0..count).map(thread).collect(), loaders }
+        Threads { all: Vec::new(), options: options.clone(), loaders }
+    }
+
+    fn client(&self, nth: u32) -> MetaStoreClient {
+        let base_kind = LIBRARY + nth * MetaStoreClient::TIMER_KINDS;
+        MetaStoreClient::new(MetaStoreOptions { base_kind, ..self.options.clone() })
     }
 
     fn count(&self, is: fn(Work) -> bool) -> usize {
@@ -91,8 +92,14 @@ impl Threads {
     }
 
     pub(super) fn begin(&mut self, work: Work, request: HmsRequest, ctx: &mut Ctx<'_>) {
-        let free = self.all.iter_mut().find(|thread| thread.work.is_none());
-        let thread = free.expect("each kind of work has its threads");
+        let free = self.all.iter().position(|thread| thread.work.is_none());
+        let at = free.unwrap_or(self.all.len());
+        assert!(at < self.loaders + STATEMENTS + 3, "each kind of work has its threads");
+        if free.is_none() {
+            let metastore = self.client(u32::try_from(at).expect("threads are few"));
+            self.all.push(Thread { metastore, work: None });
+        }
+        let thread = &mut self.all[at];
         thread.work = Some(work);
         thread.metastore.call(request, ctx);
     }
@@ -132,6 +139,6 @@ impl Threads {
     }
 
     pub(super) fn tag_name(&self, tag: Tag) -> Option<&'static str> {
-        self.all.iter().find_map(|thread| thread.metastore.tag_name(tag))
+        self.client(tag.kind.checked_sub(LIBRARY)? / MetaStoreClient::TIMER_KINDS).tag_name(tag)
     }
 }
