@@ -5,7 +5,7 @@
 //!
 //! Here: detection by a group, the window of losses, the lag of a replica, the age of an archive.
 //! Never here: the decisions themselves (`protocols::rdbms`).
-//! Modelled on: residual times of renewal processes; M/D/1 (Pollaczek and Khinchine).
+//! Modelled on: residual times of renewal processes; M/M/1; M/D/1 (Pollaczek and Khinchine).
 
 use hadr::runner::record::Record;
 
@@ -55,19 +55,47 @@ fn what_is_lost_was_acknowledged_while_nobody_waited() {
     }
 }
 
-/// A replica applies one transaction after another, each in D. Who promotes it at any moment waits
-/// for what it has not applied: the work that an arrival of M/D/1 finds, on average rho D / 2(1 -
-/// rho), with E[W^2] = 2 E[W]^2 + lambda D^3 / 3(1 - rho).
-#[test]
-fn a_promotion_waits_for_what_the_replica_has_not_applied() {
-    let case = Case::load("metastore/busy-replica-promoted", &[]).expect("a case");
+/// How long promotions wait for a replica that is sent four transactions a second, at random.
+fn lags(sets: &[&str], runs: u64) -> Vec<f64> {
+    let sets = [sets, &["run.stability=5s"]].concat();
+    let case = Case::load("metastore/busy-replica-promoted", &sets).expect("a case");
     let after = |seed| {
         let record = case.run(seed);
         let asked = record.faults[1].at.expect("it is promoted");
         let next = record.failovers.iter().find(|failover| asked <= failover.at);
         seconds(next.expect("it takes over").at.since(asked))
     };
-    let found: Vec<f64> = (0..200).map(after).collect();
+    (0..runs).map(after).collect()
+}
+
+/// M/M/1: the replica is idle in 1 - rho of the time, and else behind by Exp(mu - lambda). With
+/// equal work it would be half as much.
+#[test]
+fn where_transactions_differ_a_lag_is_exponential() {
+    let sets = [
+        "config.mysql.hadr.mysqld.apply-work=150ms",
+        "config.mysql.hadr.mysqld.apply-work-varies=true",
+    ];
+    let found = lags(&sets, 800);
+    let (lambda, mu) = (4.0, 1.0 / 0.153_f64); // and a sync
+    let (rho, behind) = (lambda / mu, 1.0 / (mu - lambda));
+    let of_mean = z(&found, rho * behind, (rho * (2.0 - rho)).sqrt() * behind);
+    assert!(of_mean.abs() < 5.0, "{of_mean}");
+    for limit in [0.1, 0.5, 1.0] {
+        let share = rho * hadr::engine::floats::exp(-limit / behind);
+        let beyond: Vec<f64> = found.iter().map(|lag| f64::from(limit < *lag)).collect();
+        let z = z(&beyond, share, (share * (1.0 - share)).sqrt());
+        println!("z of the mean {of_mean:.1}, beyond {limit} s {z:.1}");
+        assert!(z.abs() < 5.0, "beyond {limit} s: {z}");
+    }
+}
+
+/// A replica applies one transaction after another, each in D. Who promotes it at any moment waits
+/// for what it has not applied: the work that an arrival of M/D/1 finds, on average rho D / 2(1 -
+/// rho), with E[W^2] = 2 E[W]^2 + lambda D^3 / 3(1 - rho).
+#[test]
+fn a_promotion_waits_for_what_the_replica_has_not_applied() {
+    let found = lags(&[], 200);
     let (lambda, work) = (4.0, 0.103_f64); // and a sync
     let rho = lambda * work;
     let mean = rho * work / (2.0 * (1.0 - rho));

@@ -12,6 +12,7 @@ use hadr::runner::{Watch, Watched};
 
 use crate::phases::run;
 use crate::runs::Case;
+use crate::theory::{seconds, z};
 
 const RUNS: u64 = 80;
 
@@ -29,6 +30,28 @@ fn takes_over(case: &str) -> usize {
 fn a_single_daemon_often_cannot_tell_the_standby_in_time() {
     let took = takes_over("statestored-kill-one-daemon");
     assert!((61..=79).contains(&took), "{took} of {RUNS}");
+}
+
+/// G4. The first pass takes over if most of n subscribers could tell: P(Bin(n, 0.9) > n / 2). That
+/// is over 99 % for five and from seven on; six need four, and have 98.4 %.
+#[test]
+fn with_more_daemons_a_standby_takes_over_in_time_as_often_as_the_binomial_says() {
+    const RUNS: u32 = 1_000;
+    for (daemons, share) in [(2, 0.81), (5, 0.991_44), (6, 0.984_15), (9, 0.999_11_f64)] {
+        let daemons = format!("topology.roles.impalad={daemons}");
+        let sets = [&daemons, "workload=[]", "run.jitter=5s", "run.horizon=40s"];
+        let case = Case::load("impala/statestored-kill-one-daemon", &sets).expect("a case");
+        let in_time = |record: Record| {
+            let onset = record.faults[0].at.expect("it struck");
+            let mut taken = record.moments.iter().filter(|one| one.name == "statestore/takes-over");
+            // The 30 s count from the last heartbeat, up to a second before the death.
+            f64::from(taken.any(|one| (29.0..33.0).contains(&seconds(one.at.since(onset)))))
+        };
+        let found: Vec<f64> = (0..RUNS).map(|seed| in_time(case.run(seed.into()))).collect();
+        let z = z(&found, share, (share * (1.0 - share)).sqrt());
+        println!("{daemons}: {} of {RUNS}", found.iter().sum::<f64>());
+        assert!(z.abs() < 5.0, "{daemons}: {z}");
+    }
 }
 
 /// Searches found both: a call over the connection to an old address, a term that ran backwards.

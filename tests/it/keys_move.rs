@@ -85,6 +85,7 @@ const WHERE: &[(&str, &[&str])] = &[
             "hadr.distcp.interval",
             "hadr.distcp.source",
             "hadr.distcp.start",
+            "hadr.distcp.start-min",
             "hadr.site-failover.answer",
             "hadr.site-failover.check-interval",
             "hadr.site-failover.databases",
@@ -274,6 +275,7 @@ const WHERE: &[(&str, &[&str])] = &[
         ],
     ),
     ("orchestrated", &["InstancePollSeconds", "hadr.mysqld.apply-work", "slave_net_timeout"]),
+    ("lagging", &["hadr.mysqld.apply-work-varies"]),
     (
         "mha",
         &[

@@ -35,13 +35,11 @@ fn site_loss(case: &str, sets: &[&str]) -> (Arc<Scenario>, Arc<Registry>) {
     }
 }
 
-/// Golden scenario G16: a copy each 15 minutes that takes 4 loses 11.5 on average.
+/// Golden scenario G16: a copy each 15 minutes that takes 4 loses 11.5 on average, 19 at most.
 #[test]
 fn a_periodic_copy_loses_half_its_interval_and_its_duration() {
     const RUNS: u32 = 60;
-    // YARN takes 2 to 6 minutes, copying some seconds.
-    let slow = ["config.hdfs.hadr.distcp.start=360"];
-    let (scenario, registry) = site_loss("sites/people-leave-a-site", &slow);
+    let (scenario, registry) = site_loss("sites/golden-g16-periodic-copy", &[]);
     let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
     let ages = pool.run(RUNS as usize, |seed| {
         let session =
@@ -54,10 +52,11 @@ fn a_periodic_copy_loses_half_its_interval_and_its_duration() {
     });
     let ages = ages.expect("no panic");
     let mean = ages.iter().sum::<u64>() / u64::from(RUNS);
-    // One spread is 269 s, that of the mean 35: four of them to both sides of 690 s.
-    assert!((550..=830).contains(&mean), "{mean} s");
+    // One spread is 260 s, that of the mean 34: four of them to both sides of 690 s.
+    assert!((555..=825).contains(&mean), "{mean} s");
     let (least, most) = (ages.iter().min(), ages.iter().max());
-    assert!(least >= Some(&100) && most <= Some(&1_290), "{least:?} to {most:?} s");
+    println!("{mean} s, {least:?} to {most:?}");
+    assert!(least >= Some(&200) && most <= Some(&1_140), "{least:?} to {most:?} s");
 }
 
 /// A copy that is made now and then, and the scenario that loses its source.

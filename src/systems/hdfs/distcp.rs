@@ -45,7 +45,15 @@ key_table! {
         sweep: (SimDuration::from_secs(300), SimDuration::from_secs(86_400)),
         mechanism: "hdfs/distcp",
     }
-    /// Longest time in which YARN starts a job, a third of it the shortest; seconds; assumption.
+    /// Shortest time in which YARN starts a job, unless the longest is less; seconds; assumption.
+    HADR_DISTCP_START_MIN: SimDuration {
+        name: "hadr.distcp.start-min",
+        unit: Secs,
+        stock: &[(HADOOP_3_4, SimDuration::from_secs(20))],
+        sweep: (SimDuration::from_secs(0), SimDuration::from_secs(60)),
+        mechanism: "hdfs/distcp",
+    }
+    /// Longest time in which YARN starts a job; seconds; assumption.
     HADR_DISTCP_START: SimDuration {
         name: "hadr.distcp.start",
         unit: Secs,
@@ -149,6 +157,7 @@ enum Step {
 #[derive(Clone)]
 pub struct DistCp {
     interval: SimDuration,
+    start_min: SimDuration,
     start: SimDuration,
     hdfs: DfsClient,
     common: Option<u64>,
@@ -175,6 +184,7 @@ impl DistCp {
         let maps = usize::try_from(config.get(DISTCP_MAX_MAPS)).unwrap_or(usize::MAX);
         DistCp {
             interval: config.get(HADR_DISTCP_INTERVAL),
+            start_min: config.get(HADR_DISTCP_START_MIN),
             start: config.get(HADR_DISTCP_START),
             hdfs,
             common: None,
@@ -264,7 +274,7 @@ impl DistCp {
                     return self.fails(ctx);
                 }
                 let word = ctx.dice(JOB_START, self.snapshot).first();
-                let shortest = SimDuration::from_nanos(self.start.as_nanos() / 3);
+                let shortest = self.start_min.min(self.start);
                 ctx.arm(uniform(shortest, self.start, word), Tag::new(STARTED));
                 self.doing = Doing::Starts;
             }

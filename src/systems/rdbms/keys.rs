@@ -218,4 +218,12 @@ key_table! {
         sweep: (s(0), s(10)),
         mechanism: "rdbms/replica",
     }
+    /// Transactions differ: that work is exponential of that mean. It doubles the wait for others.
+    HADR_APPLY_WORK_VARIES: bool {
+        name: "hadr.mysqld.apply-work-varies",
+        unit: Plain,
+        stock: &[(MARIADB_10_11, false)],
+        sweep: (false, true),
+        mechanism: "rdbms/replica",
+    }
 }

@@ -16,13 +16,14 @@ use super::server::{APPLIED, APPLY, BINLOG, HEARTBEAT, Node, SOURCE};
 use super::system;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
-use crate::engine::distributions::uniform;
+use crate::engine::distributions::{exponential, uniform};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, Position};
 
 const FIRST_COPY: Purpose = Purpose::named("database/first-copy");
+const APPLY_WORK: Purpose = Purpose::named("mysqld/apply-work");
 
 const SET_UP_RETRY: SimDuration = SimDuration::from_secs(1);
 
@@ -228,9 +229,13 @@ impl Node {
         if self.replica.applying || !next.is_none_or(is_flushed) {
             return;
         }
-        if !self.replica.relay.is_empty() {
+        if let Some(next) = next {
+            let mut work = self.options.apply_work;
+            if self.options.apply_work_varies {
+                work = exponential(work, ctx.dice(APPLY_WORK, next.position).first());
+            }
             self.replica.applying = true;
-            let span = ctx.stretched(self.options.apply_work);
+            let span = ctx.stretched(work);
             ctx.arm(span, Tag::new(APPLY));
         } else if std::mem::take(&mut self.replica.promoted) {
             self.take_over(ctx);

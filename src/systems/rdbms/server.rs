@@ -87,6 +87,7 @@ pub(super) struct Options {
     start: SimDuration,
     statement_work: SimDuration,
     pub(super) apply_work: SimDuration,
+    pub(super) apply_work_varies: bool,
     pub(super) log_size_max: u64,
     pub(super) log_expiry: SimDuration,
     /// Bytes that a base backup copies, and how many a second. None: nobody takes any.
@@ -121,6 +122,7 @@ impl Options {
             start: config.get(keys::HADR_START),
             statement_work: config.get(keys::HADR_STATEMENT_WORK),
             apply_work: config.get(keys::HADR_APPLY_WORK),
+            apply_work_varies: config.get(keys::HADR_APPLY_WORK_VARIES),
             log_size_max: config.get(keys::MAX_BINLOG_SIZE),
             log_expiry: config.get(keys::BINLOG_EXPIRE),
             copied: None,

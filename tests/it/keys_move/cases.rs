@@ -493,6 +493,7 @@ metastore = 1
             ("hdfs", "hadr.distcp.source", "a"),
             ("hdfs", "hadr.distcp.interval", "20"),
             ("hdfs", "hadr.distcp.start", "3"),
+            ("hdfs", "hadr.distcp.start-min", "1"),
             ("sites", "hadr.site-failover.nameservices", "a,b"),
             ("sites", "hadr.site-failover.databases", "db2"),
             ("sites", "hadr.site-failover.check-interval", "5"),
@@ -978,6 +979,14 @@ at = "2s"
 until = "never"
 "#,
         ..KILLED
+    },
+    Small {
+        name: "lagging",
+        horizon: "5m",
+        roles: "database = 2\ndatabase-address = 1\ndatabase-manager = 1\nmetastore = 1\n",
+        config: &[("mysql", "hadr.mysqld.apply-work", "100")],
+        load: DDL,
+        faults: "[[fault]]\nkind = 'kill'\ntarget = 'db1'\nat = '2s'\nuntil = 'never'\n",
     },
     Small {
         name: "mha",
