@@ -47,8 +47,9 @@ pub mod kind {
     pub const COLLIDED: u16 = 31;
     pub const LED: u16 = 32;
     pub const REACHED: u16 = 33;
+    pub const FORMATTED: u16 = 34;
     /// All numbers lie below.
-    pub const END: u16 = 34;
+    pub const END: u16 = 35;
 }
 
 impl From<Fact> for Note {
@@ -104,6 +105,7 @@ impl From<Fact> for Note {
             Fact::Truncated { resource, position } => {
                 note(kind::TRUNCATED, [resource.0.into(), position.0, 0, 0, 0])
             }
+            Fact::Formatted { resource } => note(kind::FORMATTED, [resource.0.into(), 0, 0, 0, 0]),
             Fact::CopyShipped { resource, position } => {
                 note(kind::COPY_SHIPPED, [resource.0.into(), position.0, 0, 0, 0])
             }
@@ -205,6 +207,7 @@ impl Fact {
             kind::REACHED => Fact::Reached { resource, holder: ProcessId(b as u32), write: c != 0 },
             kind::COLLIDED => Fact::Collided { resource, position: Position(b) },
             kind::TRUNCATED => Fact::Truncated { resource, position: Position(b) },
+            kind::FORMATTED => Fact::Formatted { resource },
             kind::COPY_SHIPPED => Fact::CopyShipped { resource, position: Position(b) },
             kind::COPY_PROMOTED => Fact::CopyPromoted { resource, position: Position(b) },
             kind::NOTED => Fact::Noted { name: NoteName(a as u32), fields: [b, c, d, e] },
@@ -284,6 +287,7 @@ mod tests {
             Fact::Durable { resource, term, position, content },
             Fact::Applied { resource, term, position, content },
             Fact::Truncated { resource, position },
+            Fact::Formatted { resource },
             Fact::CopyShipped { resource, position },
             Fact::CopyPromoted { resource, position },
             Fact::Noted { name: NoteName::named("zkfc/fenced"), fields: [1, 2, 3, 4] },

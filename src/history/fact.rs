@@ -362,6 +362,11 @@ pub enum Fact {
         /// The last position that is kept.
         position: Position,
     },
+    /// An operator has erased every copy of a log: its terms are counted from one again.
+    Formatted {
+        /// Which log.
+        resource: ResourceName,
+    },
     /// A copy of state was shipped elsewhere.
     CopyShipped {
         /// Of what.

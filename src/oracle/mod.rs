@@ -5,6 +5,7 @@
 //! Modelled on: porcupine, openraft's invariants.
 
 pub mod copies;
+mod formats;
 #[cfg(test)]
 mod legal;
 pub mod log;
@@ -27,6 +28,7 @@ use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
 use crate::history::{Fact, ResourceName, ServiceName, kind};
 
+use formats::Formats;
 use overdue::{GRACE, Overdue};
 pub use verdict::{Gap, Verdict, Violation};
 
@@ -226,6 +228,7 @@ pub struct Oracle {
     checkers: Vec<Box<dyn Checker>>,
     /// Which of them hear of a kind of fact.
     hearers: Arc<[Vec<usize>]>,
+    formats: Formats,
     findings: Findings,
 }
 
@@ -238,11 +241,13 @@ impl Oracle {
             (0..checkers.len()).filter(hears).collect()
         });
         let findings = Findings { names, ..Findings::default() };
-        Oracle { hearers: hearers.collect(), checkers, findings }
+        Oracle { hearers: hearers.collect(), checkers, formats: Formats::default(), findings }
     }
 
     /// One more entry of the history, in order of time, and what it says.
     pub fn observe(&mut self, entry: &Stamped, fact: &Fact) {
+        let counted = self.formats.counted_on(fact);
+        let fact = counted.as_ref().unwrap_or(fact);
         for at in &self.hearers[usize::from(entry.note.kind)] {
             self.checkers[*at].observe(entry, fact, &mut self.findings);
         }

@@ -61,6 +61,8 @@ pub struct Step {
     pub at: SimTime,
     /// For which time since the clock's zero.
     pub nth: u32,
+    /// By whom.
+    pub by: ProcessId,
 }
 
 /// When a run first showed a feature.
@@ -185,7 +187,7 @@ impl Behaviour {
         if let Some(spec) = self.marks.get(&mark) {
             self.after = spec.ends_phase.or(self.after);
             if *passages <= RARE {
-                self.steps.push(Step { mark: spec.name, at, nth: *passages });
+                self.steps.push(Step { mark: spec.name, at, nth: *passages, by });
             }
         }
         self.step(at, by, mark.0);
@@ -268,6 +270,7 @@ impl Behaviour {
             | Fact::Healed
             | Fact::Invoked { .. }
             | Fact::Audited { .. }
+            | Fact::Formatted { .. }
             | Fact::CopyShipped { .. } => {}
         }
     }

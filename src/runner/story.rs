@@ -97,6 +97,9 @@ impl Story {
                 let what = format!("serves a copy of {} up to {}", of(resource.0), position.0);
                 (what, Weight::Step)
             }
+            Fact::Formatted { resource } => {
+                (format!("has erased every copy of {}", of(resource.0)), Weight::Step)
+            }
             Fact::Truncated { resource, position } => {
                 (format!("drops {} after {}", of(resource.0), position.0), Weight::Detail)
             }

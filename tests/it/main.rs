@@ -28,6 +28,7 @@ mod planted;
 mod rest;
 mod runs;
 mod scenario;
+mod shared_edits;
 mod sites;
 mod theory;
 mod tidy;

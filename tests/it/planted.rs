@@ -37,6 +37,14 @@ fn journals_that_forget_their_promises_give_a_term_to_two_writers_and_one_writer
     }
 }
 
+/// HDFS-3884: journals that were formatted refuse the second segment that they are given.
+#[test]
+fn formatted_journals_have_forgotten_what_was_committed() {
+    let case = Case::load("../fuzz/hdfs-ha-formatted", &[]).expect("a committed scenario");
+    let [honest, planted] = violated(&case, "HDFS-3884", 2);
+    assert!(honest.is_empty() && !planted.is_empty(), "{honest:?} {planted:?}");
+}
+
 /// A standby comes back after five minutes in which edits were deleted.
 #[test]
 fn edits_that_nobody_kept_end_the_standby_that_was_away() {
@@ -205,7 +213,7 @@ fn two_active_namenodes_one_after_the_other_leave_a_copy() {
     let faults = r#"fault=[
         { kind = "admin", command = "hdfs-dfs-setrep", arguments = ["1"], at = "10s" },
         { kind = "kill", target = "active-namenode", at = "11s", for = "5s" }]"#;
-    let case = Case::load("data/namenode-kill", &[faults]).expect("a committed scenario");
+    let case = Case::load("data/namenode-kill", &[faults, "run.horizon=2m"]).expect("a case");
     let [honest, planted] = violated(&case, "HDFS-1972", 4);
     assert_eq!(honest, BTreeSet::new());
     assert!(planted.contains("audit/acked-writes-survive"), "{planted:?}");

@@ -7,7 +7,7 @@
 use super::keys::{self, HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_MENDED};
 use super::{
     api, clients, controllers, datanode_roles, fencing, haadmin, journal_roles, journalnode,
-    namenode_roles, quorum_journal, streams, zkfc,
+    namenode, namenode_roles, quorum_journal, streams, zkfc,
 };
 use crate::clients::hadoop_ipc_keys;
 use crate::history;
@@ -61,7 +61,11 @@ pub const SYSTEM: System = System {
         &clients::NOTES,
     ],
     selectors: &[&namenode_roles::SELECTORS, &datanode_roles::SELECTORS, &SELECTORS],
-    commands: &[&controllers::COMMANDS, &clients::COMMANDS, &[fencing::script::CHANGE]],
+    commands: &[
+        &controllers::COMMANDS,
+        &clients::COMMANDS,
+        &[fencing::script::CHANGE, namenode::INITIALIZE_SHARED_EDITS],
+    ],
     plants: &[
         &journal_roles::PLANTS,
         &namenode_roles::PLANTS,

@@ -448,6 +448,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "a_lost_disk_costs_what_was_written_since_the_last_checkpoint",
     },
     Ablation {
+        of: "namenode: journals filled again",
+        dropped: "no edit is copied",
+        file: "src/systems/hdfs/namenode/shared_edits.rs",
+        at: "&edits[«edits.partition_point(|edit| edit.txid <= image)»..]",
+        instead: "edits.len()",
+        test: "journals_are_filled_with_what_one_namenode_has_written_itself",
+    },
+    Ablation {
         of: "datanodes: stored blocks",
         dropped: "who asks for a block again gets another one",
         file: "src/protocols/namenode/file_blocks.rs",

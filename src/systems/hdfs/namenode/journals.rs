@@ -24,6 +24,15 @@ pub(super) enum Work {
 }
 
 impl Work {
+    pub(super) fn ask_of(self, shared: &mut impl SharedJournal, ctx: &mut Ctx<'_>) {
+        match self {
+            Work::Recover => shared.recover(ctx),
+            Work::Start { txid } => shared.start_segment(txid, ctx),
+            Work::Flush(batch) => shared.flush(batch, ctx),
+            Work::Finalize { first, last } => shared.finalize(first, last, ctx),
+        }
+    }
+
     const fn operation(&self) -> Operation {
         match self {
             Work::Recover => Operation::Recover,
@@ -105,12 +114,7 @@ impl<S: SharedJournal> Journals<S> {
         let work = self.work.clone().expect("an operation runs");
         let directory = match (&mut self.shared, journal) {
             (Some(shared), at) if at == self.shared_at => {
-                match work {
-                    Work::Recover => shared.recover(ctx),
-                    Work::Start { txid } => shared.start_segment(txid, ctx),
-                    Work::Flush(batch) => shared.flush(batch, ctx),
-                    Work::Finalize { first, last } => shared.finalize(first, last, ctx),
-                }
+                work.ask_of(shared, ctx);
                 return false;
             }
             (Some(_), local) => local - usize::from(self.shared_at < local),

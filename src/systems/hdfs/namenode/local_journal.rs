@@ -8,7 +8,9 @@
 use std::sync::Arc;
 
 use crate::engine::ctx::Ctx;
+use crate::engine::id::ProcessId;
 use crate::engine::volume::{FileName, Record};
+use crate::engine::world::World;
 use crate::protocols::namenode::edit::Edit;
 
 use super::options::LOCAL_EDITS_DIRS_MAX;
@@ -73,6 +75,12 @@ pub(crate) fn finalized(directory: usize, ctx: &Ctx<'_>) -> Vec<(u64, u64)> {
 pub(crate) fn edits(directory: usize, first: u64, ctx: &Ctx<'_>) -> Option<Arc<[Edit]>> {
     let records = ctx.records::<EditsRecord>(FileName(FINALIZED[directory], first))?;
     Some(records.iter().flat_map(|record| record.edits.iter().copied()).collect())
+}
+
+/// With which transaction the newest segment begins, as an operator sees who lists the directory.
+pub(crate) fn newest_segment(world: &World, of: ProcessId) -> Option<u64> {
+    let files = [IN_PROGRESS[0], FINALIZED[0]].into_iter().flat_map(|kind| world.files(of, kind));
+    files.map(|file| file.1).max()
 }
 
 fn segment_of(file: FileName, ctx: &Ctx<'_>) -> Option<(u64, u64)> {

@@ -136,8 +136,15 @@ pub const LEASE_EXPIRED: NoteSpec = NoteSpec {
     headline: true,
 };
 
+/// `-initializeSharedEdits` has ended well.
+pub const SHARED_EDITS_NOTE: NoteSpec = NoteSpec {
+    name: "nn/shared-edits-initialized",
+    phrase: "has filled the formatted journals: the log ends at {0}",
+    headline: true,
+};
+
 /// All notes of a NameNode.
-pub const NOTES: [NoteSpec; 10] = [
+pub const NOTES: [NoteSpec; 11] = [
     TRANSITION_NOTE,
     CAUGHT_UP_NOTE,
     DEMOTION_NOTE,
@@ -148,4 +155,5 @@ pub const NOTES: [NoteSpec; 10] = [
     COPIES_LACKING,
     COPIES_THERE,
     LEASE_EXPIRED,
+    SHARED_EDITS_NOTE,
 ];

@@ -22,6 +22,7 @@ pub(crate) mod options;
 mod planted;
 mod procedures;
 mod quorum;
+mod shared_edits;
 pub mod shared_journal;
 #[cfg(test)]
 mod stage;
@@ -37,6 +38,7 @@ use std::sync::Arc;
 
 pub use blocks::BlocksSetup;
 pub use options::{ImageSource, LOCAL_EDITS_DIRS_MAX, NameNodeSetup};
+pub use shared_edits::INITIALIZE_SHARED_EDITS;
 pub(crate) use tags::SHARED_JOURNAL_TAGS;
 
 use self::client_calls::{ClientCall, Waiter};
@@ -91,6 +93,8 @@ pub struct NameNode<S> {
     namenode_server: Option<IpcServer<NamenodeProtocol>>,
     http: http::Http,
     import: Option<import::Import>,
+    /// It runs before the NameNode itself does.
+    tool: Option<shared_edits::Tool>,
 
     state: HaState,
     /// Under which it writes: the journal's, or how often it was active if the journal has none.
@@ -139,6 +143,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             namenode_server: None,
             http: http::Http::default(),
             import: None,
+            tool: None,
             state: HaState::Initializing,
             term: Term::default(),
             namespace: setup.formatted(),
@@ -341,6 +346,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     fn drain_shared(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(event) = self.journals.shared.as_mut().and_then(SharedJournal::event) {
             match event {
+                JournalEvent::Ended(result) if self.tool.is_some() => {
+                    self.on_tool_answered(result.is_ok(), ctx);
+                }
                 JournalEvent::Ended(result) => {
                     let ended = self.journals.answered(result.is_ok(), ctx);
                     self.on_journals(ended, ctx);

@@ -43,6 +43,10 @@ impl SharedJournal for QuorumJournal {
         self.stop_client(ctx);
     }
 
+    fn format(&mut self, ctx: &mut Ctx<'_>) {
+        self.format(ctx);
+    }
+
     fn recover(&mut self, ctx: &mut Ctx<'_>) {
         self.recover(ctx);
     }

@@ -48,7 +48,7 @@ pub struct Selection {
 /// What a shared journal tells its NameNode.
 #[derive(Clone, Debug)]
 pub enum JournalEvent {
-    /// Recover, start, flush or finalize has ended.
+    /// Format, recover, start, flush or finalize has ended.
     Ended(Result<(), &'static str>),
     /// What can be read, or that no quorum said.
     Selected(Result<Vec<Stream>, &'static str>),
@@ -67,6 +67,8 @@ pub trait SharedJournal {
     fn close_writer(&mut self, ctx: &mut Ctx<'_>);
     /// It was closed, and no other proxy keeps the JVM's IPC client alive.
     fn stop_client(&mut self, _ctx: &mut Ctx<'_>) {}
+    /// `format`, of a journal that is no file.
+    fn format(&mut self, _ctx: &mut Ctx<'_>) {}
     /// `recoverUnfinalizedSegments`.
     fn recover(&mut self, ctx: &mut Ctx<'_>);
     /// The writer's term, once recovered; 0 if the journal knows none.

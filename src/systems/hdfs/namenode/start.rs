@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use super::loading::LoadEnd;
 use super::procedures::{Caller, ProcedureKind};
+use super::shared_edits::Tool;
 use super::shared_journal::SharedJournal;
 use super::storage::{self, ImageRecord};
 use super::{NameNode, Threads, local_journal, marks, tags};
@@ -51,11 +52,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             ctx.append(storage::file(0), ImageRecord(image));
             ctx.sync(storage::file(0), Tag::new(tags::FORMATTED));
         }
+        self.tool = Tool::asked(ctx);
         ctx.arm(self.options.costs.jvm_start, Tag::new(tags::JVM_START));
     }
 
     pub(super) fn on_jvm_started(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.listen::<NnHttp>(Port(HTTP_PORT));
+        if self.tool.is_none() {
+            ctx.listen::<NnHttp>(Port(HTTP_PORT));
+        }
         match storage::newest(ctx) {
             Some(image) => {
                 let bytes = image.bytes(self.options.costs.image_inode_bytes);
@@ -78,6 +82,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     pub(super) fn on_image_loaded(&mut self, ctx: &mut Ctx<'_>) {
         let image = storage::newest(ctx).expect("it was read");
+        if self.tool.is_some() {
+            return self.format_journals(image.txid, ctx);
+        }
         self.namespace = image.namespace.clone();
         if let Some(calls) = &image.calls {
             self.retry_cache.recall(calls, ctx.now().monotonic);
@@ -90,20 +97,18 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         if self.journals.shared.is_some() {
             self.begin_load(super::loading::Purpose::Start, ctx);
         } else {
-            for directory in 0..self.journals.local_dirs() {
-                local_journal::recover(directory, ctx);
-            }
-            let edits = self.local_edits(ctx);
+            let edits = self.recover_local_edits(image.txid, ctx);
             self.begin_local_load(edits);
         }
     }
 
     /// All edits after the image, of any directory.
-    fn local_edits(&self, ctx: &Ctx<'_>) -> Arc<[Edit]> {
+    pub(super) fn recover_local_edits(&self, image: u64, ctx: &mut Ctx<'_>) -> Arc<[Edit]> {
         let mut edits: BTreeMap<u64, Edit> = BTreeMap::new();
         for directory in 0..self.journals.local_dirs() {
+            local_journal::recover(directory, ctx);
             for (first, last) in local_journal::finalized(directory, ctx) {
-                if last <= self.last_applied {
+                if last <= image {
                     continue;
                 }
                 let read = local_journal::edits(directory, first, ctx).unwrap_or_default();
