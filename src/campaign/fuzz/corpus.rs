@@ -4,6 +4,7 @@
 //! Never here: what a feature means.
 //! Modelled on: AFL's queue; AFLFast's rare paths.
 
+use super::ways::Ways;
 use crate::faults::Fault;
 use crate::faults::draw::Drawer;
 use crate::runner::behaviour::Sighting;
@@ -31,6 +32,7 @@ const SIGHTINGS: usize = 12;
 #[derive(Clone, Debug)]
 pub(super) struct Corpus {
     kept: Vec<Kept>,
+    pub(super) ways: Ways,
     /// In how many runs a feature was seen, by feature.
     seen: Vec<u32>,
 }
@@ -44,7 +46,7 @@ impl Corpus {
             sightings: Vec::new(),
             rarest: 0,
         });
-        Corpus { kept: kept.collect(), seen: vec![0; 1 << 16] }
+        Corpus { kept: kept.collect(), ways: Ways::default(), seen: vec![0; 1 << 16] }
     }
 
     pub(super) fn features(&self) -> usize {

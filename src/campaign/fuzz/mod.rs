@@ -11,11 +11,13 @@
 mod corpus;
 pub mod leg;
 mod sweep;
+mod ways;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use self::corpus::{Corpus, Kept};
+use self::ways::Way;
 use super::pool::{Panicked, Pool};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::faults::draw::{Drawer, Moment, Palette, looked_after};
@@ -28,6 +30,8 @@ use crate::runner::{Judged, Session};
 const BRANCHES: u64 = 32;
 /// Futures of a branch.
 const FUTURES: u64 = 16;
+/// One branch in so many parts at a step that few runs take.
+const AT_A_STEP: u64 = 4;
 
 /// What is searched, and how.
 pub struct Search<'a> {
@@ -177,6 +181,20 @@ impl Search<'_> {
         ordinal: u64,
     ) -> Branch {
         let mut draws = Drawer::new(palette, self.root, ordinal);
+        let named = |by| Group::Process(calm.world().process_name(by).to_string());
+        // Who is gone for good comes last, and is drawn anew.
+        let past = |plan: &[Fault]| -> Vec<Fault> {
+            plan.iter().filter(|fault| fault.until != End::Tolerated).cloned().collect()
+        };
+        if self.guided
+            && ordinal.is_multiple_of(AT_A_STEP)
+            && let Some(Way { seed, plan, step }) = corpus.ways.pick(&mut draws)
+        {
+            let plan = past(plan);
+            let moment = Moment { at: step.at.since(calm.now()), by: named(step.by) };
+            let futures = (0..FUTURES).map(|_| draws.plan_against(&plan, &moment)).collect();
+            return Branch { seed: *seed, plan, at: moment.eve(), futures };
+        }
         let kept = if self.guided && draws.below(4) != 0 { corpus.pick(&mut draws) } else { None };
         let Some(kept) = kept else {
             let futures = (0..FUTURES).map(|_| draws.plan(&[], SimDuration::ZERO)).collect();
@@ -187,14 +205,12 @@ impl Search<'_> {
         if !sightings.is_empty() && draws.below(3) != 0 {
             let moment = |_| {
                 let sighting = draws.pick(sightings);
-                let by = Group::Process(calm.world().process_name(sighting.by).to_string());
+                let by = named(sighting.by);
                 Moment { at: draws.about(sighting.at.since(calm.now())), by }
             };
             let moments: Vec<Moment> = (0..FUTURES).map(moment).collect();
             let at = moments.iter().map(|moment| moment.at).min().unwrap_or_default();
-            // Who is gone for good comes last, and is drawn anew.
-            let mut plan = plan.clone();
-            plan.retain(|fault| fault.until != End::Tolerated);
+            let plan = past(plan);
             let futures = moments.iter().map(|moment| draws.plan_at(&plan, moment)).collect();
             return Branch { seed: *seed, plan, at, futures };
         }
@@ -272,6 +288,8 @@ impl Search<'_> {
             return;
         }
         let struck = judged.fates_of(&plan).filter(|of| matches!(of.0.fate, Fate::Struck { .. }));
-        corpus.learn(judged.behaviour.features(), seed, struck.map(|of| of.1.clone()).collect());
+        let struck: Vec<Fault> = struck.map(|of| of.1.clone()).collect();
+        corpus.ways.learn(judged.behaviour.steps(), seed, &struck);
+        corpus.learn(judged.behaviour.features(), seed, struck);
     }
 }

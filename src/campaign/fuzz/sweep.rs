@@ -24,39 +24,30 @@ const AT_REST: SimDuration = SimDuration::from_secs(1);
 const ROUND: usize = 32;
 
 impl Search<'_> {
-    /// Every single fault at every step; then, for each that struck at rest, every other at every
-    /// step that follows.
+    /// Into so many legs the pairs of a sweep are cut.
+    pub const LEGS_OF_PAIRS: u64 = 16;
+
+    /// Leg 0 is every single fault at every step. Each later one has its part of the faults strike
+    /// at rest, and every other fault at every step that follows.
     ///
     /// # Errors
     /// A run that panicked.
-    pub fn sweep(&self, pairs: bool, pool: &Pool<'_>) -> Result<Searched, Panicked> {
+    pub fn sweep(&self, leg: u64, pool: &Pool<'_>) -> Result<Searched, Panicked> {
         let mut searched = Searched::default();
         let mut corpus = Corpus::knowing(self.root, &[]);
         let faults = each_kind(self.palette);
-        let start = |plan: Vec<Fault>, futures| Branch {
-            seed: self.root,
-            plan,
-            at: SimDuration::ZERO,
-            futures,
-        };
+        let start =
+            |futures| Branch { seed: self.root, plan: Vec::new(), at: SimDuration::ZERO, futures };
         let at_rest = |fault: &Fault| vec![Fault { when: When::at(AT_REST), ..fault.clone() }];
-        let calm = self.round(&[start(Vec::new(), vec![Vec::new()])], pool)?;
-        let mut branches: Vec<Branch> = calm.iter().flat_map(|run| after(run, &faults)).collect();
-        branches.push(start(Vec::new(), faults.iter().map(at_rest).collect()));
-        let mut firsts = Vec::new();
-        for some in branches.chunks(ROUND) {
-            for tried in self.round(some, pool)? {
-                let rests = matches!(&tried.plan[..], [one] if one.when.trigger == Trigger::Clock);
-                if pairs && rests {
-                    firsts.extend(after(&tried, &faults));
-                }
-                Search::learn(tried, &mut corpus, &mut searched);
-            }
-            if self.is_done(&searched, pool) {
-                break;
-            }
+        let dealt = faults.iter().zip((1..=Search::LEGS_OF_PAIRS).cycle());
+        let own = dealt.filter(|(_, to)| *to == leg).map(|(fault, _)| at_rest(fault));
+        let firsts = if leg == 0 { vec![Vec::new()] } else { own.collect() };
+        let firsts = self.round(&[start(firsts)], pool)?;
+        let mut branches: Vec<Branch> = firsts.iter().flat_map(|run| after(run, &faults)).collect();
+        if leg == 0 {
+            branches.push(start(faults.iter().map(at_rest).collect()));
         }
-        for some in firsts.chunks(ROUND) {
+        for some in branches.chunks(ROUND) {
             if self.is_done(&searched, pool) {
                 break;
             }

@@ -47,7 +47,11 @@ pub(super) const LEG_RUNS: u64 = 65_536;
 
 impl Manner {
     pub(super) const fn legs(self) -> u64 {
-        if self.sweep.is_some() { 1 } else { self.runs.div_ceil(self.leg_runs) }
+        match self.sweep {
+            None => self.runs.div_ceil(self.leg_runs),
+            Some(false) => 1,
+            Some(true) => 1 + Search::LEGS_OF_PAIRS,
+        }
     }
 }
 
@@ -148,7 +152,10 @@ impl Design {
         let honest = warm_of(Arc::new(Scenario { plants: Vec::new(), ..(*calm).clone() }));
         let warm = warm_of(calm);
         let Manner { root, runs, leg_runs, guided, first, sweep } = how;
-        let (root, runs) = (root.wrapping_add(nth << 32), leg_runs.min(runs - nth * leg_runs));
+        let (root, runs) = match sweep {
+            None => (root.wrapping_add(nth << 32), leg_runs.min(runs - nth * leg_runs)),
+            Some(_) => (root, runs),
+        };
         let search = Search {
             warm: &warm,
             honest: if self.plants.is_empty() { None } else { Some(&honest) },
@@ -161,7 +168,7 @@ impl Design {
         };
         let searched = match sweep {
             None => search.run(pool),
-            Some(pairs) => search.sweep(pairs, pool),
+            Some(_) => search.sweep(nth, pool),
         };
         searched.map_err(|panicked| self.bug(&panicked))
     }

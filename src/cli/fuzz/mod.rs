@@ -42,7 +42,7 @@ use crate::systems::Registry;
 /// judges again: keep it beside your tests.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
-#[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "sweep", "score"])))]
+#[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score"])))]
 pub(super) struct FuzzArgs {
     /// Scenario file
     scenario: String,

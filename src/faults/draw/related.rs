@@ -7,7 +7,8 @@
 //! Never here: which moments are worth it (`campaign::fuzz`).
 //! Modelled on: Gao et al., "An empirical study on crash recovery bugs" (FSE'18); CrashTuner.
 
-use super::{Drawer, SOONEST, free_name, takes_from_all};
+use super::families::Family;
+use super::{Drawer, SOONEST, WINDOWS_S, free_name, takes_from_all};
 use crate::engine::time::SimDuration;
 use crate::faults::{End, Fault, Group, Kind, Trigger, When};
 
@@ -20,7 +21,46 @@ pub struct Moment {
     pub by: Group,
 }
 
+impl Moment {
+    /// Just before it: the step itself meets a fault that strikes then.
+    pub fn eve(&self) -> SimDuration {
+        self.at.saturating_sub(SOONEST).max(SOONEST)
+    }
+}
+
+/// What befalls somebody in the middle of a step, with tickets.
+const BLOWS: [(Family, u64); 6] = [
+    (Family::Kill, 3),
+    (Family::PowerLoss, 3),
+    (Family::DiskFull, 2),
+    (Family::DiskStall, 1),
+    (Family::Stop, 1),
+    (Family::Silence, 1),
+];
+
 impl Drawer<'_> {
+    /// More faults beside those of a plan: a blow at a step, as a rule to whoever takes it, and
+    /// perhaps another one that goes with it.
+    pub fn plan_against(&mut self, beside: &[Fault], step: &Moment) -> Vec<Fault> {
+        let between = (step.at, SimDuration::from_secs(self.pick(&WINDOWS_S)));
+        let mut all = beside.to_vec();
+        let blow = self.fault(&BLOWS, between, &all);
+        let mut blow = self.aim(blow, step);
+        if self.palette.targets.contains(&step.by) && self.below(3) == 0 {
+            blow.target.of = step.by.clone();
+        }
+        if self.below(3) == 0 {
+            blow.when = When::at(step.eve());
+        }
+        all.push(blow.clone());
+        if self.below(2) == 0 {
+            let next = self.fault(&BLOWS, between, &all);
+            all.push(self.relate(next, &blow, &all));
+        }
+        self.take_away(&mut all, step.at);
+        all.split_off(beside.len())
+    }
+
     /// The fault, moved to the beginning or the end of an earlier one; it may take after that.
     pub(super) fn relate(&mut self, fault: Fault, to: &Fault, beside: &[Fault]) -> Fault {
         if [&fault, to].into_iter().any(is_crash) || to.until == End::Tolerated {

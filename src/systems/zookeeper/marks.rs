@@ -29,6 +29,11 @@ pub const PROMISING: MarkSpec =
 /// DIFF, TRUNC or SNAP.
 pub const SYNCHRONIZING: MarkSpec =
     step("zk/synchronizing", "a learner hears how its leader brings it up to date");
+/// TRUNC.
+pub const TRUNCATING: MarkSpec = step("zk/truncating", "a learner is told to cut its log");
+/// `currentEpoch`.
+pub const ADOPTING: MarkSpec =
+    step("zk/adopting", "a server writes down that its history is that of the new epoch");
 /// NEWLEADER.
 pub const SYNCHRONIZED: MarkSpec =
     step("zk/synchronized", "a learner has all that its leader sent it, and begins to store it");
@@ -54,7 +59,9 @@ pub const MARKS: &[MarkSpec] = &[
     BROADCAST,
     PROMISING,
     SYNCHRONIZING,
+    TRUNCATING,
     SYNCHRONIZED,
+    ADOPTING,
     SNAPSHOT,
     FOLLOWING,
     SESSION_EXPIRED,

@@ -187,6 +187,9 @@ impl ZooKeeperServer {
                 if let Some(step) = step_of_sync(&packet) {
                     ctx.mark(step.mark());
                 }
+                if let ToLearner::Trunc { .. } = packet {
+                    ctx.mark(marks::TRUNCATING.mark());
+                }
                 self.run(zab::Input::LeaderPacket(packet), ctx);
             }
             QuorumMessage::Revalidated { session, valid } => {

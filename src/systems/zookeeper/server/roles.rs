@@ -106,6 +106,7 @@ impl ZooKeeperServer {
                 self.write_epoch((files::ACCEPTED_EPOCH, epoch), ticket, ctx);
             }
             Effect::WriteCurrentEpoch(epoch, ticket) => {
+                ctx.mark(marks::ADOPTING.mark());
                 ctx.overwrite(files::CURRENT_EPOCH_TMP, files::EpochRecord(epoch));
                 self.write_epoch((files::CURRENT_EPOCH, epoch), ticket, ctx);
             }
