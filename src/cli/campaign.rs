@@ -18,7 +18,7 @@ use crate::campaign::compare::{Cell, Comparison, Plan, compare};
 use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
 use crate::runner::warm::WarmUps;
-use crate::runner::{Session, Watch};
+use crate::runner::{Record, Session, Watch};
 use crate::scenario::Scenario;
 use crate::systems::Registry;
 
@@ -33,7 +33,7 @@ pub(super) struct Manner<'a> {
     /// Runs come with their stories, which take room.
     pub(super) stories: bool,
     /// Where finished runs are kept until all are.
-    pub(super) kept: Option<&'a Kept>,
+    pub(super) kept: Option<&'a Kept<Record>>,
     /// The command that repeats it.
     pub(super) reproduce: &'a str,
 }
@@ -51,6 +51,7 @@ pub(super) fn replicate(
         let opened = Session::open(scenario.clone(), registry.clone(), plan.root, Watch::default());
         opened.map_err(|why| Failure::BadInput(format!("{}: {why}", scenario.name)))?;
     }
+    manner.kept.map(Kept::begin).transpose()?;
     let stop = stopped_by_user();
     let applicable = scenarios.iter().flatten().count() as u64;
     let asked = manner.part.size(plan.runs);
@@ -62,11 +63,14 @@ pub(super) fn replicate(
     let warm_ups = WarmUps::new(scenarios, registry, watch);
     let run = |cell, seed| {
         let record = warm_ups.run(cell, seed);
-        if manner.stories { record } else { record.without_story() }
+        let record = if manner.stories { record } else { record.without_story() };
+        if let Some(kept) = manner.kept {
+            kept.keep((cell, seed), &record.clone().without_story());
+        }
+        record
     };
-    let comparison = compare(plan, manner.part, &pool, |cell, seed| match manner.kept {
-        Some(kept) => kept.run((cell, seed), || run(cell, seed)),
-        None => run(cell, seed),
+    let comparison = compare(plan, manner.part, &pool, |cell, seed| {
+        manner.kept.and_then(|kept| kept.known((cell, seed))).unwrap_or_else(|| run(cell, seed))
     });
     bar.finish_and_clear();
     let comparison = comparison.map_err(|(panicked, cell, seed)| {

@@ -267,10 +267,11 @@ impl CompareArgs {
         let reproduce = self.reproduce();
         let (jobs, quiet) = (self.jobs, self.output.style.quiet);
         let part = self.parts.part();
-        let kept = Kept::open(&self.folder.out.join("finished.jsonl"), &grid.cells)?;
+        let scenarios = Vec::from_iter(grid.cells.iter().map(|cell| &cell.scenario));
+        let kept = Kept::open(&self.folder.out, part, &format!("{scenarios:?}"));
         let stories = self.parts.shard.is_none() && self.runs <= STORIES_OF_RUNS_MAX;
-        let (kept_runs, reproduce) = (Some(&kept), &*reproduce);
-        let manner = Manner { part, jobs, quiet, stories, kept: kept_runs, reproduce };
+        let manner =
+            Manner { part, jobs, quiet, stories, kept: Some(&kept), reproduce: &reproduce };
         let run = |root, runs| {
             let plan = Plan { cells: grid.cells.clone(), root, runs };
             replicate(plan, &grid.scenarios, registry.clone(), &manner)

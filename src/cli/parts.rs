@@ -14,6 +14,7 @@ use serde_json::json;
 use super::Failure;
 use super::common::{OutputStyle, write_file};
 use super::compare::models;
+use super::kept::Kept;
 use crate::campaign::part::{Part, interleave};
 use crate::report::shard::{self, Shard};
 use crate::systems::Registry;
@@ -55,6 +56,26 @@ impl PartArgs {
     /// What is to be run here.
     pub(super) fn part(&self) -> Part {
         self.shard.unwrap_or(Part::WHOLE)
+    }
+
+    /// [`Self::gather`], where `run` goes on from what an interrupted one has kept.
+    pub(super) fn resume<
+        T: Serialize + DeserializeOwned,
+        K: Clone + Serialize + DeserializeOwned,
+    >(
+        &self,
+        campaign: &Campaign<'_>,
+        run: impl FnOnce(&Kept<K>) -> Result<Vec<T>, Failure>,
+    ) -> Result<Option<Vec<T>>, Failure> {
+        self.gather(campaign, || {
+            let Campaign { command, inputs, pieces, out: (folder, _), .. } = campaign;
+            let kept = Kept::open(folder, self.part(), &format!("{command} {inputs:?}"));
+            let done = run(&kept)?;
+            if done.len() as u64 == self.part().size(*pieces) {
+                kept.forget();
+            }
+            Ok(done)
+        })
     }
 
     /// All pieces; `run` makes those of [`Self::part`]. `None`: it was a part, and is kept.

@@ -13,6 +13,7 @@ use clap::Args;
 use super::campaign::{Manner, replicate};
 use super::common::{OutputStyle, SetArgs, quoted, read, write_files};
 use super::files::Disk;
+use super::kept::Kept;
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome};
 use crate::campaign::compare::{Cell, Comparison, Plan};
@@ -148,13 +149,14 @@ impl SweepArgs {
         &self,
         scenarios: Vec<(String, Scenario)>,
         (plan, part): (Plan, Part),
+        kept: &Kept<Record>,
         registry: &Registry,
     ) -> Result<Vec<Vec<Record>>, Failure> {
         let all: Vec<_> = scenarios.into_iter().map(|(_, one)| Some(Arc::new(one))).collect();
         let reproduce = self.reproduce();
         let (jobs, quiet) = (self.jobs, self.style.quiet);
         let reproduce = &reproduce;
-        let manner = Manner { part, jobs, quiet, stories: false, kept: None, reproduce };
+        let manner = Manner { part, jobs, quiet, stories: false, kept: Some(kept), reproduce };
         replicate(plan, &all, registry.clone(), &manner).map(Comparison::into_replications)
     }
 
@@ -170,8 +172,9 @@ impl SweepArgs {
         }
         let campaign = self.campaign(scenarios.iter().map(|(_, one)| one.hash).collect(), registry);
         let plan = self.plan(&scenarios, (self.seed, self.runs));
-        let run = || self.simulate(scenarios, (plan.clone(), self.parts.part()), registry);
-        let Some(replications) = self.parts.gather(&campaign, run)? else { return Ok(()) };
+        let run =
+            |kept: &_| self.simulate(scenarios, (plan.clone(), self.parts.part()), kept, registry);
+        let Some(replications) = self.parts.resume(&campaign, run)? else { return Ok(()) };
         let comparison = Comparison::of(plan, replications);
         let summary = summarize(&comparison);
         let csv = report::runs_csv::runs(&comparison);
@@ -221,6 +224,7 @@ impl SweepArgs {
     fn walk(
         &self,
         knobs: &[Axis],
+        kept: &Kept<Record>,
         registry: &Registry,
         words: &Vocabulary,
     ) -> Result<Vec<Vec<Record>>, Failure> {
@@ -235,7 +239,7 @@ impl SweepArgs {
                 scenarios.push((String::new(), self.scenario(&sets, words)?));
             }
             let plan = self.plan(&scenarios, (self.seed + nth, 1));
-            walked.extend(self.simulate(scenarios, (plan, Part::WHOLE), registry)?);
+            walked.extend(self.simulate(scenarios, (plan, Part::WHOLE), kept, registry)?);
         }
         Ok(walked)
     }
@@ -243,7 +247,8 @@ impl SweepArgs {
     fn rank(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
         let knobs = self.knobs(registry, words)?;
         let campaign = self.campaign(vec![self.scenario(&[], words)?.hash], registry);
-        let walked = self.parts.gather(&campaign, || self.walk(&knobs, registry, words))?;
+        let walked =
+            self.parts.resume(&campaign, |kept: &_| self.walk(&knobs, kept, registry, words))?;
         let Some(walked) = walked else { return Ok(()) };
         let mut measured: Vec<Vec<(Step, Vec<SimDuration>)>> = Vec::new();
         let mut names: Vec<String> = Vec::new();

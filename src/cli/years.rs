@@ -14,6 +14,7 @@ use super::campaign::{progress_bar, stopped_by_user};
 use super::common::{
     Format, OutputArgs, SetArgs, complain, quoted, read_assumed, read_scenario, write_files,
 };
+use super::kept::Kept;
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome};
 use crate::campaign::long_horizon::episode::Exposure;
@@ -87,20 +88,27 @@ impl YearsArgs {
     fn simulate(
         &self,
         (design, all): (&Arc<Scenario>, &[Exposure]),
+        kept: &Kept<Replication>,
         registry: &Arc<Registry>,
     ) -> Result<Vec<Replication>, Failure> {
         let opened = Session::open(design.clone(), registry.clone(), self.seed, Watch::default());
         opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.design)))?;
+        kept.begin()?;
         let numbers: Vec<u64> = self.parts.part().numbers(self.runs).collect();
         let bar = progress_bar(numbers.len() as u64, self.output.style.quiet);
         let progress = |done: usize| bar.set_position(done as u64);
         let pool = Pool { jobs: self.jobs, progress: &progress, stop: &stopped_by_user() };
         let done = pool.run(numbers.len(), |nth| {
             let seed = self.seed.wrapping_add(numbers[nth]);
+            if let Some(known) = kept.known((0, seed)) {
+                return known;
+            }
             let warm = Session::warm_up(design.clone(), registry.clone(), (seed, Watch::default()));
             let mut warm = warm.expect("it was built before");
             warm.leave_unexplained();
-            replicate(all, seed, |episode| costs(&warm, all, episode))
+            let lived = replicate(all, seed, |episode| costs(&warm, all, episode));
+            kept.keep((0, seed), &lived);
+            lived
         });
         bar.finish_and_clear();
         done.map_err(|panicked| {
@@ -167,7 +175,8 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
         registry: &registry,
         out: (&args.out, &args.output.style),
     };
-    let done = args.parts.gather(&campaign, || args.simulate((&design, &all), &registry))?;
+    let done =
+        args.parts.resume(&campaign, |kept| args.simulate((&design, &all), kept, &registry))?;
     let Some(done) = done else { return Ok(()) };
     if (done.len() as u64) < args.runs {
         complain(&format!(

@@ -11,7 +11,6 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::campaign::part::Part;
-use crate::runner::record::Record;
 
 /// A part that was read.
 #[derive(Clone, Debug, PartialEq)]
@@ -50,16 +49,6 @@ pub fn write<T: Serialize>(asked: &Value, part: Part, pieces: &[T]) -> serde_jso
     Ok(out)
 }
 
-/// One run of a cell.
-pub fn line(cell: usize, record: &Record) -> String {
-    serde_json::to_string(&(cell, record)).unwrap_or_default()
-}
-
-/// Reads it; none: it is no run.
-pub fn read_line(line: &str) -> Option<(usize, Record)> {
-    serde_json::from_str(line).ok()
-}
-
 /// Reads its first line.
 ///
 /// # Errors
@@ -79,6 +68,7 @@ pub fn read(text: String) -> Result<Shard, String> {
 mod tests {
     use super::*;
     use crate::campaign::sample;
+    use crate::runner::record::Record;
 
     #[test]
     fn what_was_written_is_read_again() {

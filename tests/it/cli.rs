@@ -456,39 +456,6 @@ fn measurements_are_held_against_a_scenario() {
     assert!(status == 2 && complaint.contains("kill.jsonl:2:2: unknown field"), "{complaint}");
 }
 
-/// Whatever was finished before somebody pulled the plug is not run again, and nobody can tell.
-#[test]
-fn a_campaign_that_was_killed_goes_on() {
-    let folder = Folder::new();
-    let (killed, whole) = (folder.path("killed"), folder.path("whole"));
-    let (design, disaster) =
-        ("builtin/architectures/stock-qjm.toml", "builtin/disasters/process-kill.toml");
-    let compare = |out: &Path| {
-        let out = out.to_string_lossy().into_owned();
-        let words = ["compare", design, disaster, "--runs", "40", "--jobs", "1", "--out", &out];
-        words.map(str::to_owned)
-    };
-    let run = |out: &Path| outcome(&compare(out).each_ref().map(String::as_str)).1;
-
-    let mut first = std::process::Command::new(env!("CARGO_BIN_EXE_hadr"))
-        .args(compare(&killed))
-        .stdout(std::process::Stdio::null())
-        .spawn()
-        .expect("it can be started");
-    let kept = killed.join("finished.jsonl");
-    let lines = |text: Vec<u8>| text.iter().filter(|byte| **byte == b'\n').count();
-    while std::fs::read(&kept).map_or(0, lines) < 4 {
-        assert!(first.try_wait().expect("it is ours").is_none(), "it was too fast");
-    }
-    first.kill().expect("it is ours");
-    first.wait().expect("it is ours");
-
-    assert!(run(&killed).contains("known from an interrupted campaign"));
-    run(&whole);
-    assert_eq!(folder.read("killed/runs.csv"), folder.read("whole/runs.csv"));
-    assert!(!kept.exists());
-}
-
 /// The bank of README lies over a design that comes with the program, from any folder.
 #[test]
 fn ones_own_sites_lie_over_a_built_in_design() {

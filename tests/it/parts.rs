@@ -1,8 +1,10 @@
 //! Parts: any campaign that is cut and merged prints and writes the same bytes.
 //!
-//! Here: sweeps, years and searches.
+//! Here: sweeps, years and searches; campaigns that were cut short and go on.
 //! Never here: comparisons, and parts that do not fit (`cli`).
 //! Modelled on: docs/distributed.
+
+use std::process::{Command, Stdio};
 
 use crate::cli::{Folder, KILL, SMALL, outcome};
 use crate::years::hazard;
@@ -64,5 +66,46 @@ fn a_search_with_and_without_a_finding() {
         ("--runs 64 --plant HDFS-2634 --keep-going", "log-complete.toml"),
     ] {
         whole_and_merged_agree(&folder, &format!("{search} {more}"), Some(file));
+    }
+}
+
+#[test]
+fn every_pair_of_faults() {
+    let alone = "scenarios/fuzz/zookeeper-quiet.toml --set topology.roles.zookeeper=1";
+    let runs = ["single", "pairs"].map(|depth| {
+        let told =
+            whole_and_merged_agree(&Folder::new(), &format!("fuzz {alone} --sweep {depth}"), None);
+        told.split(' ').next().and_then(|runs| runs.parse::<u64>().ok()).expect(&told)
+    });
+    assert!(8 <= runs[0] && runs[0] + 8 * 8 < runs[1], "{runs:?}");
+}
+
+/// Whatever was finished before somebody pulled the plug is not run again, and nobody can tell.
+#[test]
+fn a_campaign_that_was_killed_goes_on() {
+    let folder = Folder::new();
+    let pair = "builtin/architectures/stock-qjm.toml builtin/disasters/process-kill.toml";
+    let design = folder.file("design.toml", SMALL);
+    let hazards = folder.file("hazards.toml", &hazard("100d", "1m", 0));
+    for (command, file) in [
+        (format!("compare {pair} --runs 20"), "out/runs.csv"),
+        (format!("sweep {pair} --runs 10 --over run.jitter=2s,9s"), "out/runs.csv"),
+        (format!("years {design} --hazards {hazards} --runs 20"), "out/summary.json"),
+    ] {
+        let command = format!("{command} --jobs 1 --out {}", folder.path("out").display());
+        let words: Vec<&str> = command.split(' ').collect();
+        let mut first = Command::new(env!("CARGO_BIN_EXE_hadr"));
+        let mut first = first.args(&words).stdout(Stdio::null()).spawn().expect("it starts");
+        let kept = folder.path("out/finished.jsonl");
+        let lines = |text: Vec<u8>| text.iter().filter(|byte| **byte == b'\n').count();
+        while std::fs::read(&kept).map_or(0, lines) < 3 {
+            assert!(first.try_wait().expect("it is ours").is_none(), "{command} was too fast");
+        }
+        first.kill().and_then(|()| first.wait()).expect("it is ours");
+
+        assert!(outcome(&words).1.contains("known from an interrupted campaign"), "{command}");
+        let resumed = folder.read(file);
+        assert!(!kept.exists() && !outcome(&words).1.contains("interrupted"));
+        assert_eq!(resumed, folder.read(file));
     }
 }

@@ -33,6 +33,7 @@ const HOMES: &[(&str, &[&str])] = &[
             "campaign::fuzz::leg",
             "campaign::long_horizon",
             "report::shard",
+            "cli::kept",
             "cli::parts",
             "scenario::hazards",
             "scenario::prices",
