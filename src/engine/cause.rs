@@ -170,7 +170,7 @@ pub struct CriticalPath {
     pub stretches: Vec<Stretch>,
     /// In order of time.
     pub marks: Vec<Passed>,
-    /// The walk did not reach the onset: the ring had overflowed.
+    /// Its end or its onset lies outside what was kept.
     pub gap: bool,
 }
 
@@ -224,7 +224,7 @@ impl Causes {
     /// and of the questions whose answers are on the path: what somebody did before it was asked
     /// explains nothing. Stops at `onset`.
     pub(super) fn critical_path(&self, end: EventId, onset: SimTime) -> CriticalPath {
-        let gap = self.overflowed || onset < self.since;
+        let gap = onset < self.since || self.first + self.ring.len() as u64 <= end.0;
         let mut path = CriticalPath { gap, ..CriticalPath::default() };
         let mut at = end;
         let mut gate = EventId(0);
@@ -257,9 +257,6 @@ impl Causes {
                 after_gate,
             });
             at = next;
-        }
-        if self.get(at).is_none() && at.0 >= self.first + self.ring.len() as u64 {
-            path.gap = true;
         }
         path.stretches.reverse();
         path.marks = self.passed(&path.stretches);
@@ -449,6 +446,18 @@ mod tests {
         let path = causes.critical_path(EventId(5), onset);
         let events: Vec<u64> = path.stretches.iter().map(|stretch| stretch.event.0).collect();
         assert_eq!(events, [3, 4, 5]);
+    }
+
+    #[test]
+    fn a_ring_that_overflows_still_has_the_paths_that_ended_before() {
+        let mut causes = Causes::default();
+        causes.start(EventId(1), SimTime::START, 2);
+        for second in 1..=3 {
+            causes.record(event(second, second - 1, 0, What::Worked));
+        }
+        let [kept, lost] = [2, 3].map(|end| causes.critical_path(EventId(end), SimTime::START));
+        assert_eq!((kept.gap, kept.stretches.len()), (false, 2));
+        assert_eq!((lost.gap, lost.stretches.len()), (true, 0));
     }
 
     fn spans(

@@ -24,12 +24,10 @@ pub const PARKED_MAX: usize = 1_000_000;
 pub const SOCKET_BUFFER_BYTES_MAX: u64 = 8 * 1_024 * 1_024;
 /// Connections that wait for `accept` (Linux `somaxconn`).
 pub const ACCEPT_BACKLOG_MAX: u32 = 4_096;
-/// Causes kept between onset and stability; beyond that the path has a gap.
-pub const CAUSES_MAX: usize = 1 << 20;
-/// Events kept of a run that is traced: some 300 MB.
-pub const TRACE_MAX: usize = 1 << 22;
+/// Causes kept, of a traced run or between onset and stability: some 300 MB, which twenty minutes
+/// of the full stack under load come near. An outage that ends behind them has no path.
+pub const CAUSES_MAX: usize = 1 << 22;
 
 const _: () = assert!(EVENTS_PENDING_MAX as u64 * 2 < EVENTS_PER_RUN_MAX);
 const _: () = assert!(EVENTS_PER_RUN_MAX < u32::MAX as u64); // the event list keeps 32 bits
 const _: () = assert!(HOSTS_MAX < PROCESSES_MAX);
-const _: () = assert!(CAUSES_MAX < TRACE_MAX);

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::cause::{Cause, What};
 use super::core::Core;
 use super::id::{EventId, InterfaceId, ProcessId};
-use super::limits::TRACE_MAX;
+use super::limits::CAUSES_MAX;
 use super::process::{Mark, Slot};
 use super::time::SimTime;
 use super::world::World;
@@ -47,7 +47,7 @@ impl Core {
             place: message.index,
         };
         let letters = self.letters.get_or_insert_default();
-        if letters.len() < TRACE_MAX {
+        if letters.len() < CAUSES_MAX {
             letters.push(letter);
         }
     }
@@ -58,7 +58,7 @@ impl World {
     pub fn trace(&mut self) {
         self.rouse();
         let next = EventId(self.core.event.0 + 1);
-        self.core.causes.start(next, self.core.now, TRACE_MAX);
+        self.core.causes.start(next, self.core.now, CAUSES_MAX);
         self.core.letters = Some(Vec::new());
     }
 
