@@ -4,7 +4,7 @@
 //! `ASAN_OPTIONS=quarantine_size_mb=8 cargo +nightly fuzz run import -- \
 //!     -max_len=1048576 -timeout=1 -rss_limit_mb=256`
 //!
-//! Here: the example's four files, one of them replaced by the input; its first byte says which.
+//! Here: the example's files, one of them replaced by the input; its first byte says which.
 //! Never here: what is imported (tests/it/scenario/import.rs).
 //! Modelled on: libFuzzer.
 
@@ -17,14 +17,28 @@ use hadr::scenario::{FileReader, Vocabulary, load};
 use hadr::systems::Registry;
 use libfuzzer_sys::fuzz_target;
 
-const EXAMPLE: [(&str, &[u8]); 4] = [
-    ("core-site.xml", include_bytes!("../scenarios/architectures/example/core-site.xml")),
-    ("hdfs-site.xml", include_bytes!("../scenarios/architectures/example/hdfs-site.xml")),
-    ("zoo.cfg", include_bytes!("../scenarios/architectures/example/zoo.cfg")),
-    ("hosts", include_bytes!("../scenarios/architectures/example/hosts")),
+macro_rules! example {
+    ($name:literal) => {
+        ($name, include_bytes!(concat!("../scenarios/architectures/example/", $name)))
+    };
+}
+
+/// The last ones stand for each other, and are read only when they are the input.
+const EXAMPLE: [(&str, &[u8]); 11] = [
+    example!("core-site.xml"),
+    example!("hdfs-site.xml"),
+    example!("zoo.cfg"),
+    example!("hosts"),
+    example!("hive-site.xml"),
+    example!("my.cnf"),
+    example!("impala.flags"),
+    ("haproxy.cfg", b""),
+    ("keepalived.conf", b""),
+    ("patroni.yml", b""),
+    ("orchestrator.conf.json", b""),
 ];
 
-struct Folder<'a>([(&'a str, &'a [u8]); 4]);
+struct Folder<'a>([(&'a str, &'a [u8]); EXAMPLE.len()]);
 
 impl FileReader for Folder<'_> {
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
@@ -37,13 +51,23 @@ fuzz_target!(|bytes: &[u8]| {
     static WORDS: LazyLock<Vocabulary> = LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
     let Some((which, bytes)) = bytes.split_first() else { return };
     let mut folder = Folder(EXAMPLE);
-    folder.0[usize::from(which % 4)].1 = bytes;
+    let replaced = &mut folder.0[usize::from(*which) % EXAMPLE.len()];
+    replaced.1 = bytes;
+    let input = replaced.0;
+    let if_input = |name: &str| (name == input).then(|| name.to_string());
     let files = Files {
         core_site: vec!["core-site.xml".to_string()],
         hdfs_site: vec!["hdfs-site.xml".to_string()],
         zoo_cfg: Some("zoo.cfg".to_string()),
         hosts: Some("hosts".to_string()),
-        ..Files::default()
+        hive_site: vec!["hive-site.xml".to_string()],
+        my_cnf: vec!["my.cnf".to_string()],
+        impala_flags: vec!["impala.flags".to_string()],
+        haproxy_cfg: if_input("haproxy.cfg"),
+        keepalived_conf: if_input("keepalived.conf"),
+        patroni_yml: if_input("patroni.yml").into_iter().collect(),
+        orchestrator_conf: if_input("orchestrator.conf.json"),
+        profile: None,
     };
     if let Ok(imported) = import(&files, &folder, &WORDS) {
         folder.0[0] = ("imported.toml", imported.toml.as_bytes());

@@ -28,6 +28,24 @@ struct Source {
     text: String,
     /// Where each line begins, so that thousands of places cost no search through the text.
     lines: Vec<usize>,
+    /// Characters before each [`STRIDE`] of bytes: nor do they where all is one line.
+    characters: Vec<usize>,
+}
+
+const STRIDE: usize = 256;
+
+impl Source {
+    /// Characters before an offset.
+    fn characters_before(&self, offset: usize) -> usize {
+        let offset = offset.min(self.text.len());
+        let stride = offset / STRIDE;
+        self.characters[stride] + characters(&self.text.as_bytes()[stride * STRIDE..offset])
+    }
+}
+
+/// How many begin within these bytes of UTF-8.
+fn characters(bytes: &[u8]) -> usize {
+    bytes.iter().filter(|byte| *byte & 0xc0 != 0x80).count()
 }
 
 /// What is wrong, not yet turned into line and column.
@@ -94,7 +112,17 @@ impl Sources {
     pub fn add(&mut self, name: &str, text: &str) -> usize {
         let behind = text.match_indices('\n').map(|(at, _)| at + 1);
         let lines = [0].into_iter().chain(behind).collect();
-        self.files.push(Source { name: name.to_string(), text: text.to_string(), lines });
+        let sums = text.as_bytes().chunks(STRIDE).scan(0, |sum, stride| {
+            *sum += characters(stride);
+            Some(*sum)
+        });
+        let characters = [0].into_iter().chain(sums).collect();
+        self.files.push(Source {
+            name: name.to_string(),
+            text: text.to_string(),
+            lines,
+            characters,
+        });
         self.files.len() - 1
     }
 
@@ -121,21 +149,20 @@ impl Sources {
 
     /// Ready to print.
     pub fn complaint(&self, wrong: Wrong) -> Complaint {
-        let (line, column, excerpt) = self.locate(wrong.place);
+        let (line, column, rest) = self.locate(wrong.place);
+        let excerpt = rest.lines().next().unwrap_or_default();
         let file = self.name(wrong.place.source).to_string();
         let Wrong { claim, hint, .. } = wrong;
         Complaint { file, line, column, claim, hint, excerpt: shortened(excerpt) }
     }
 
+    /// Line, column, and the text from that line on.
     fn locate(&self, place: Place) -> (usize, usize, &str) {
-        let Some(Source { text, lines, .. }) = self.files.get(place.source) else {
-            return (1, 1, "");
-        };
-        let line = lines.partition_point(|start| *start <= place.offset).max(1);
-        let start = lines[line - 1];
-        let before = text.get(start..place.offset).unwrap_or_default();
-        let excerpt = text[start..].lines().next().unwrap_or_default();
-        (line, before.chars().count() + 1, excerpt)
+        let Some(source) = self.files.get(place.source) else { return (1, 1, "") };
+        let line = source.lines.partition_point(|start| *start <= place.offset).max(1);
+        let start = source.lines[line - 1];
+        let before = source.characters_before(place.offset) - source.characters_before(start);
+        (line, before + 1, &source.text[start..])
     }
 }
 
@@ -230,5 +257,15 @@ mod tests {
         let place = Place { source, offset: "x = 1\nä = ".len() };
         let complaint = sources.complaint(Wrong::at(place, "not a count"));
         assert_eq!(complaint.to_string(), "a.toml:2:5: not a count\n    ä = \"ö\" # ü\n        ^");
+    }
+
+    #[test]
+    fn every_column_of_a_long_line_is_that_which_counting_gives() {
+        let (mut sources, line) = (Sources::default(), "aé€😀".repeat(200));
+        let source = sources.add("a.xml", &format!("ü\n{line}"));
+        for (before, (at, _)) in line.char_indices().enumerate() {
+            let place = Place { source, offset: "ü\n".len() + at };
+            assert_eq!(sources.line_and_column(place), (2, before + 1));
+        }
     }
 }

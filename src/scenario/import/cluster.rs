@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::super::complaint::{Place, Wrong, shortened};
 use super::host_and_port;
 use super::resources::Resources;
-use super::zoo::{HostTable, Server};
+use super::zoo::{HostTable, NAMES_MAX, Server};
 
 /// A process on a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -83,8 +83,6 @@ const LISTS: &[&str] = &[
     "dfs.namenode.shared.edits.dir",
     "ha.zookeeper.quorum",
 ];
-/// Names in one of them.
-const NAMES_MAX: usize = 1_024;
 
 const RPC: &str = "dfs.namenode.rpc-address";
 const HTTP: &str = "dfs.namenode.http-address";
@@ -109,7 +107,6 @@ pub(super) fn derive(
     Ok(deriver.cluster)
 }
 
-/// Names are compared with each other: a list of thousands is a mistake, or an attack.
 fn refuse_crowds(keys: &Resources, servers: &[Server]) -> Result<(), Wrong> {
     let lists = keys.set.iter().filter(|(key, _)| LISTS.iter().any(|list| key.starts_with(list)));
     let lists =

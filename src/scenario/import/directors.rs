@@ -33,11 +33,7 @@ impl Keepalived {
         called: usize,
         table: &HostTable,
     ) -> Result<Vec<String>, Wrong> {
-        let mut hosts = Vec::new();
-        for server in self.real() {
-            let host = table.host(&server.host, server.place)?;
-            hosts.extend((!hosts.contains(&host)).then_some(host));
-        }
+        let hosts = table.hosts(self.real().map(|server| (server.host.as_str(), server.place)))?;
         match &self.instance {
             Some(_) if self.virtual_servers.is_empty() && called <= 1 => {
                 self.members("metastore", table)
@@ -49,8 +45,7 @@ impl Keepalived {
     /// The hosts between which the address moves.
     fn members(&self, stand_in: &str, table: &HostTable) -> Result<Vec<String>, Wrong> {
         let named = self.instance.iter().flat_map(|instance| &instance.hosts);
-        let named = named.map(|(host, place)| table.host(host, *place));
-        let mut hosts = named.collect::<Result<Vec<_>, _>>()?;
+        let mut hosts = table.hosts(named.map(|(host, place)| (host.as_str(), *place)))?;
         let missing = hosts.len()..STAND_INS;
         hosts.extend(missing.map(|number| format!("{stand_in}{}", number + 1)));
         Ok(hosts)

@@ -5,7 +5,7 @@
 //! Modelled on: Patroni 4.0, "YAML Configuration Settings".
 
 use super::super::complaint::{Place, Wrong};
-use super::cluster::{Cluster, Run, ZOOKEEPER, list};
+use super::cluster::{Cluster, Run, ZOOKEEPER};
 use super::hive::DATABASE;
 use super::host_and_port;
 use super::options::Line;
@@ -23,15 +23,15 @@ const STAND_INS: usize = 3;
 
 /// The hosts of all members, in the order of the files.
 pub(super) fn members(lines: &mut [Line], table: &HostTable) -> Result<Vec<String>, Wrong> {
-    let mut hosts = Vec::new();
-    for line in lines.iter_mut().filter(|line| line.key == ADDRESS) {
+    table.hosts(used(lines, ADDRESS).map(|line| (host_and_port(&line.value).0, line.place)))
+}
+
+/// The lines of a key, which count as read from now on.
+fn used<'a>(lines: &'a mut [Line], key: &'a str) -> impl Iterator<Item = &'a Line> {
+    lines.iter_mut().filter(move |line| line.key == key).map(|line| {
         line.used = true;
-        let host = table.host(host_and_port(&line.value).0, line.place)?;
-        if !hosts.contains(&host) {
-            hosts.push(host);
-        }
-    }
-    Ok(hosts)
+        &*line
+    })
 }
 
 /// Adds who is missing to a cluster that has the members already.
@@ -47,15 +47,11 @@ pub(super) fn add(
         cluster.run("database-replica", Run::of(DATABASE));
     }
     if cluster.count(ZOOKEEPER) == 0 {
-        let mut hosts: Vec<String> = Vec::new();
-        for line in lines.iter_mut().filter(|line| line.key == LOCKS) {
-            line.used = true;
-            for address in list(line.value.trim_matches(['[', ']'])) {
-                let address = address.trim_matches(['\'', '"']);
-                let host = table.host(host_and_port(address).0, line.place)?;
-                hosts.extend((!hosts.contains(&host)).then_some(host));
-            }
-        }
+        let hosts = table.hosts(used(lines, LOCKS).flat_map(|line| {
+            let addresses =
+                line.value.split(',').map(|one| one.trim_matches(['[', ']', ' ', '\'', '"']));
+            addresses.filter(|one| !one.is_empty()).map(|one| (host_and_port(one).0, line.place))
+        }))?;
         hosts.iter().for_each(|host| cluster.run(host, Run::of(ZOOKEEPER)));
     }
     if cluster.count(ZOOKEEPER) == 0 {

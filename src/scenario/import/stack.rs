@@ -111,14 +111,7 @@ impl Stack {
 
     fn balanced(&self, ports: &[&str], table: &HostTable) -> Result<Vec<String>, Wrong> {
         let servers = self.sections(ports).flat_map(|section| &section.servers);
-        let mut hosts = Vec::new();
-        for server in servers {
-            let host = table.host(&server.host, server.place)?;
-            if !hosts.contains(&host) {
-                hosts.push(host);
-            }
-        }
-        Ok(hosts)
+        table.hosts(servers.map(|server| (server.host.as_str(), server.place)))
     }
 
     /// Whoever is there needs Metastores, and these a database.
@@ -233,11 +226,8 @@ fn add_daemons(cluster: &mut Cluster, flags: &mut [Line], table: &HostTable) -> 
     let daemons =
         [(STATESTORED, statestoreds, two_statestoreds), (CATALOGD, catalogds, two_catalogds)];
     for (role, named, is_double) in daemons {
-        let mut hosts: Vec<String> = Vec::new();
-        for (host, place) in named.iter().filter(|(host, _)| host != "localhost") {
-            let host = table.host(host, *place)?;
-            hosts.extend((!hosts.contains(&host)).then_some(host));
-        }
+        let named = named.iter().map(|(host, place)| (host.as_str(), *place));
+        let mut hosts = table.hosts(named.filter(|(host, _)| *host != "localhost"))?;
         let count = 1 + usize::from(is_double);
         if count < hosts.len() {
             cluster.note(first, &format!("one {role}: a second needs its enable flag"));

@@ -4,11 +4,14 @@
 //! Never here: what a key does.
 //! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig.parseProperties`, `java.util.Properties.load`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::complaint::{Place, Wrong, shortened};
 use super::host_and_port;
 use super::options::Line;
+
+/// Names in one list. They are compared with each other: thousands are a mistake, or an attack.
+pub(super) const NAMES_MAX: usize = 1_024;
 
 /// A member of the ensemble.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -149,6 +152,23 @@ impl HostTable {
                 .hint("a template? render it first"));
         }
         Ok(host)
+    }
+
+    /// The hosts behind some names, each once, in their order.
+    pub(super) fn hosts<'a>(
+        &self,
+        written: impl IntoIterator<Item = (&'a str, Place)>,
+    ) -> Result<Vec<String>, Wrong> {
+        let (mut hosts, mut known) = (Vec::new(), BTreeSet::new());
+        for (name, place) in written {
+            let host = self.host(name, place)?;
+            hosts.extend(known.insert(host.clone()).then_some(host));
+            if NAMES_MAX < hosts.len() {
+                return Err(Wrong::at(place, "one host too many for the same work")
+                    .hint(format!("at most {NAMES_MAX} can be imported")));
+            }
+        }
+        Ok(hosts)
     }
 
     /// Its site and rack.

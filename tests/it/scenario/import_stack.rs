@@ -244,6 +244,20 @@ fn a_file_that_names_others_is_refused() {
     assert!(refused.contains("each with --my-cnf"), "{refused}");
 }
 
+/// Hosts are compared with each other: a megabyte of them would take seconds.
+#[test]
+fn a_crowd_of_servers_is_refused_at_the_first_too_many() {
+    let crowd = |line: fn(usize) -> String| (0..30_000).map(line).collect::<String>();
+    let balanced = "listen hms\n".to_string() + &crowd(|n| format!(" server s h{n}:9083\n"));
+    let real = crowd(|n| format!("real_server h{n} 9083 {{ }}\n"));
+    let directed = format!("virtual_server 10.0.0.1 9083 {{\n{real}}}\n");
+    for (name, text) in [("haproxy.cfg", balanced), ("keepalived.conf", directed)] {
+        let refused = import_files(&[(name, &text)]).unwrap_err();
+        assert!(refused.starts_with(&format!("{name}:1026:")), "{refused}");
+        assert!(refused.contains("at most 1024"), "{refused}");
+    }
+}
+
 /// A virtual address that is no member is HAProxy's, which asks Patroni who leads.
 #[test]
 fn members_of_patroni_are_the_databases() {
@@ -295,14 +309,21 @@ proptest! {
     })]
 
     #[test]
-    fn no_piece_of_keepalived_conf_makes_it_panic(
-        start in 0_usize..KEEPALIVED.len(),
+    fn no_piece_of_a_file_of_lines_makes_it_panic(
+        from in 0_usize..10_000,
         length in 0_usize..60,
-        piece in "[{}\\$!#\"'=@a-z0-9é\n ]{0,16}",
+        piece in "[\\[\\]{}\\$!#\"'=@:a-z0-9é\n -]{0,16}",
     ) {
-        let mut text = KEEPALIVED.to_string();
-        text.replace_range(start..(start + length).min(KEEPALIVED.len()), &piece);
-        let _either = import_files(&[("keepalived.conf", &text)]);
+        for (name, right) in [
+            ("keepalived.conf", KEEPALIVED),
+            ("haproxy.cfg", HAPROXY),
+            ("my.cnf", MY_CNF),
+            ("impala.flags", FLAGS),
+        ] {
+            let (mut text, start) = (right.to_string(), from % right.len());
+            text.replace_range(start..(start + length).min(right.len()), &piece);
+            let _either = import_files(&[(name, &text)]);
+        }
     }
 
     #[test]
