@@ -53,7 +53,7 @@ impl Ablation {
 }
 
 /// Mechanisms that the table does not drop, and why.
-const OTHERWISE: [(&str, &str); 27] = [
+const OTHERWISE: [(&str, &str); 26] = [
     ("Engine: crash points", "a fault, no mechanism"),
     ("Engine: overlapping faults", "faults, no mechanism"),
     ("Engine: impaired paths", "faults, no mechanism"),
@@ -72,7 +72,6 @@ const OTHERWISE: [(&str, &str); 27] = [
     ("zookeeper: keys read by nobody", "no mechanism"),
     ("hdfs client: operations", "names"),
     ("qjm: epochs and recovery", "`each_rule_of_the_quorum_journal_is_needed`"),
-    ("journalnode: HTTP", "not yet"),
     ("namenode: demotion", "its test compares whole clusters with measurements"),
     ("namenode: Secondary", "under \"namenode: bootstrap, import, backup\""),
     ("datanodes: incremental reports", "a span of time"),

@@ -171,3 +171,8 @@ fn metastores_are_given_up_when_they_were() {
 fn databases_come_back_and_lose_as_they_did() {
     agree(GROUPS[12]);
 }
+
+#[test]
+fn files_are_written_past_lost_datanodes_when_they_were() {
+    agree(GROUPS[13]);
+}

@@ -256,6 +256,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "a_killed_process_costs_the_back_off",
     },
     Ablation {
+        of: "hdfs client: one NameNode only",
+        dropped: "its clients try again as those of a pair do",
+        file: "src/systems/hdfs/file_system.rs",
+        at: "if «namenodes.len() == 1» {",
+        instead: "false",
+        test: "clients_of_one_namenode_fail_at_once_or_after_46_connects",
+    },
+    Ablation {
         of: "hdfs client: audit",
         dropped: "every write counts as found",
         file: "src/systems/hdfs/client.rs",
@@ -350,6 +358,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         at: "Some(Waiting::Creating { .. })) => «out.ask(Ask::Exit)»,",
         instead: "refuse(Refusal::DiskFailed, out)",
         test: "a_journalnode_that_cannot_create_a_segment_exits",
+    },
+    Ablation {
+        of: "journalnode: HTTP",
+        dropped: "a segment that is asked for is not sent",
+        file: "src/systems/hdfs/journalnode/http.rs",
+        at: "«ctx.send::<JournalHttp>(conn, JournalHttpMessage::Part(part));»",
+        instead: "",
+        test: "a_reader_gets_finalized_segments_and_another_source_when_one_is_gone",
     },
     Ablation {
         of: "journalnode: overlapping manifests",

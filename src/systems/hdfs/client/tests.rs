@@ -329,6 +329,30 @@ fn a_call_gives_up_after_fifteen_failovers() {
     assert_eq!(stage.ops.values().filter(began_after).filter(|op| served(op)).count(), 0);
 }
 
+/// `createNonHAProxy`: nothing is tried again but a connect that timed out, 45 times 20 s.
+#[test]
+fn clients_of_one_namenode_fail_at_once_or_after_46_connects() {
+    let first_failure_ms = |strike: fn(&mut Stage)| {
+        let config = stock(keys::HADOOP_3_4);
+        let mut stage = Stage::new(&config, None, &[fresh()], 5);
+        let only = vec![ServerAddress { process: stage.nn1, port: CLIENT_PORT }];
+        let client = HdfsClient::new(ClientOptions::new(&config, only), fresh());
+        stage.world.install(stage.client, Box::new(client));
+        stage.advance(0);
+        strike(&mut stage);
+        stage.advance(1_000);
+        let first =
+            stage.ops.values().find(|op| FAULT_S * 1_000 < op.began_ms).expect("one a second");
+        assert_eq!(first.outcome, Some(Outcome::Failed));
+        first.ended_ms.expect("it failed") - first.began_ms
+    };
+    assert!(first_failure_ms(|stage| assert!(stage.world.kill(stage.nn1))) < 10);
+    let silent = first_failure_ms(|stage| {
+        stage.world.silence(stage.nn1_host, true);
+    });
+    assert!((920_000..922_000).contains(&silent), "{silent}");
+}
+
 /// Every acknowledged write is read back, page by page, and only what is absent is called absent.
 #[test]
 fn the_audit_finds_what_the_service_forgot() {
