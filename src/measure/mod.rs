@@ -204,6 +204,10 @@ impl Measures {
             if let Some(tracker) = self.resource(resource) {
                 tracker.collided(entry, position);
             }
+        } else if let Fact::Formatted { resource } = *fact {
+            if let Some(tracker) = self.resource(resource) {
+                tracker.formatted();
+            }
         } else if let Fact::Led { resource, to } = *fact {
             if let Some(tracker) = self.resource(resource) {
                 tracker.led(&Stamped { by: to, ..*entry });
@@ -227,9 +231,9 @@ impl Measures {
             if let Some(loss) = self.losses.get_mut(service.0 as usize) {
                 loss.found(op, (parts, of));
             }
-        } else if let Fact::RoleClaimed { resource, role, .. } = *fact {
+        } else if let Fact::RoleClaimed { resource, role, term } = *fact {
             if let Some(tracker) = self.resource(resource) {
-                tracker.claimed(entry, role);
+                tracker.claimed(entry, role, term);
             }
             self.failovers.claimed(entry, resource, role);
         } else if let Fact::RoleLost { resource, role, .. } = *fact

@@ -2,13 +2,16 @@
 //!
 //! Per resource. Grade 0: none. Grade 1, *dual belief*: two processes hold themselves active (or
 //! leading) at one instant. A process is *deposed* from the moment another claims the role it
-//! holds, until it claims the role anew. Grade 2, *stale service*: a deposed process answered a
+//! holds, until it claims the role anew; to come back under a term that has been overtaken is not
+//! that. Grade 2, *stale service*: a deposed process answered a
 //! read out of its own state. Grade 3, *divergence*: a deposed process acknowledged a write at or
 //! beyond the first position that its successor acknowledged under the claim. (A write of before
 //! whose confirmation arrives late lies below that position: the successor has recovered it.) So it
 //! is where nobody claims a role, and two stores acknowledge different writes for one place; and
 //! where a name led users to one cluster after another, and both acknowledged writes of theirs
-//! after that. That both are up is no belief: neither says that it is the only one.
+//! after that. That both are up is no belief: neither says that it is the only one. And where a
+//! former holder comes back under its old term, with *errant* writes: those that it had
+//! acknowledged at places that a successor has filled anew.
 //!
 //! Here: one resource's claims, reads and acknowledgements.
 //! Never here: how a claim is won.
@@ -19,7 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::history::{Position, Role};
+use crate::history::{Position, Role, Term};
 
 /// When something happened first, and the events that show it.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -37,7 +40,7 @@ pub struct SplitBrain {
     pub dual_belief: SimDuration,
     /// Reads answered by a deposed process.
     pub stale_reads: u64,
-    /// Writes acknowledged by a deposed process where its successor acknowledged others.
+    /// Writes of a deposed or returning process where its successor acknowledged others.
     pub conflicting_writes: u64,
     /// The first moment of grades 1, 2 and 3.
     pub first: [Option<Moment>; 3],
@@ -65,7 +68,13 @@ struct Claim {
     role: Role,
     event: EventId,
     held: bool,
+    /// None: a name led there.
+    term: Option<Term>,
     acknowledged_first: Option<(Position, EventId)>,
+    /// While it was the newest claim.
+    acknowledged_last: Option<Position>,
+    /// Where it came back under the same term.
+    returned: Option<EventId>,
 }
 
 /// One resource: claims in order, a process's last one only.
@@ -80,28 +89,46 @@ pub(super) struct Tracker {
 }
 
 impl Tracker {
-    pub(super) fn claimed(&mut self, entry: &Stamped, role: Role) {
+    pub(super) fn claimed(&mut self, entry: &Stamped, role: Role, term: Term) {
+        let is_overtaken = self.claims.iter().any(|claim| Some(term) < claim.term);
+        let is_former = |claim: &Claim| (claim.by, claim.term) == (entry.by, Some(term));
+        let former = self.claims.iter().position(is_former).filter(|_| is_overtaken);
+        if let Some(former) = former {
+            self.claims[former].returned = Some(entry.event);
+            self.count_errant(entry);
+        }
         match role {
             Role::Active | Role::Leader => {}
             Role::Standby | Role::Follower | Role::Controller => return,
         }
-        self.holds(entry, role);
+        match former.map(|former| &mut self.claims[former]) {
+            Some(claim) => (claim.held, claim.event) = (true, entry.event),
+            None => self.holds(entry, role, Some(term)),
+        }
         self.believe(entry, role);
+    }
+
+    /// Terms and positions are counted anew.
+    pub(super) fn formatted(&mut self) {
+        self.claims.retain(|claim| claim.held);
     }
 
     /// A name leads to its holder from now on.
     pub(super) fn led(&mut self, entry: &Stamped) {
-        self.holds(entry, Role::Active);
+        self.holds(entry, Role::Active, None);
     }
 
-    fn holds(&mut self, entry: &Stamped, role: Role) {
+    fn holds(&mut self, entry: &Stamped, role: Role, term: Option<Term>) {
         self.claims.retain(|claim| (claim.by, claim.role) != (entry.by, role));
         self.claims.push(Claim {
             by: entry.by,
             role,
             event: entry.event,
             held: true,
+            term,
             acknowledged_first: None,
+            acknowledged_last: None,
+            returned: None,
         });
         self.undecided.clear(); // they concern the claim before
     }
@@ -159,6 +186,7 @@ impl Tracker {
     fn acknowledged_by_the_last(&mut self, entry: &Stamped, position: Position) {
         let held = |claim: &&mut Claim| claim.by == entry.by && claim.held;
         let Some(claim) = self.claims.iter_mut().rev().find(held) else { return };
+        claim.acknowledged_last = claim.acknowledged_last.max(Some(position));
         if claim.acknowledged_first.is_some() {
             return;
         }
@@ -168,6 +196,25 @@ impl Tracker {
         self.found.conflicting_writes += conflicting.values().map(|(_, count)| count).sum::<u64>();
         if let Some((event, _)) = conflicting.values().min_by_key(|(event, _)| *event) {
             self.note(3, entry.at, [claimed, *event, entry.event]);
+        }
+        self.count_errant(entry);
+    }
+
+    /// Of those who are back, as soon as a successor has written; each write once.
+    fn count_errant(&mut self, entry: &Stamped) {
+        for at in 0..self.claims.len() {
+            let Claim { returned: Some(returned), acknowledged_last: Some(last), .. } =
+                self.claims[at]
+            else {
+                continue;
+            };
+            let successor = self.claims[at + 1..].iter().find_map(|one| one.acknowledged_first);
+            let Some((first, wrote)) = successor.filter(|(first, _)| *first <= last) else {
+                continue;
+            };
+            self.claims[at].acknowledged_last = None;
+            self.found.conflicting_writes += last.0 - first.0 + 1;
+            self.note(3, entry.at, [wrote.min(returned), wrote.max(returned)]);
         }
     }
 
@@ -210,6 +257,8 @@ mod tests {
 
     enum Did {
         Claims,
+        /// In this role, under the term that it claimed in that second.
+        Returns(Role, u64),
         Dies,
         Reads,
         Acks(u64),
@@ -224,7 +273,8 @@ mod tests {
             let note = crate::engine::note::Note::default();
             let entry = Stamped { at, by: *by, event: EventId(*second), note };
             match did {
-                Did::Claims => tracker.claimed(&entry, Role::Active),
+                Did::Claims => tracker.claimed(&entry, Role::Active, Term(*second)),
+                Did::Returns(role, term) => tracker.claimed(&entry, *role, Term(*term)),
                 Did::Dies => tracker.lost(&entry, Role::Active),
                 Did::Reads => tracker.served(&entry),
                 Did::Acks(position) => tracker.acknowledged(&entry, Position(*position)),
@@ -309,6 +359,34 @@ mod tests {
         assert_eq!(judge(&late).conflicting_writes, 0);
         let later = [(1, NN1, Claims), (2, NN2, Claims), (3, NN2, Acks(6)), (4, NN1, Acks(5))];
         assert_eq!(judge(&later).grade(), 1);
+    }
+
+    #[test]
+    fn who_returns_with_errant_writes_is_grade_three() {
+        use Did::{Acks, Claims, Dies, Returns};
+        let after = |rest: Vec<(u64, ProcessId, Did)>| {
+            let before = [(1, NN1, Claims), (2, NN1, Acks(8)), (3, NN1, Dies), (4, NN2, Claims)];
+            let found = judge(&before.into_iter().chain(rest).collect::<Vec<_>>());
+            (found.grade(), found.conflicting_writes, found.first_at())
+        };
+        let back = |second| (second, NN1, Returns(Role::Standby, 1));
+        assert_eq!(after(vec![(5, NN2, Acks(6)), back(6), back(7)]), (3, 3, Some(t(6))));
+        assert_eq!(after(vec![back(5), (6, NN2, Acks(6))]), (3, 3, Some(t(6))));
+        assert_eq!(after(vec![(5, NN2, Acks(8)), (6, NN1, Returns(Role::Active, 1))]).1, 1);
+        assert_eq!(after(vec![(5, NN2, Acks(6))]).0, 0, "who stays away has lost them");
+        assert_eq!(after(vec![(5, NN2, Acks(9)), back(6)]).0, 0, "its successor has all");
+        let copied_anew = (6, NN1, Returns(Role::Standby, 0));
+        assert_eq!(after(vec![(5, NN2, Acks(6)), copied_anew]).0, 0);
+    }
+
+    #[test]
+    fn who_comes_back_under_its_old_term_deposes_nobody() {
+        use Did::{Claims, Dies, Reads, Returns};
+        let read_by = |reader| {
+            let back = (4, NN1, Returns(Role::Active, 1));
+            judge(&[(1, NN1, Claims), (2, NN1, Dies), (3, NN2, Claims), back, (5, reader, Reads)])
+        };
+        assert_eq!([NN1, NN2].map(|reader| read_by(reader).grade()), [2, 1]);
     }
 
     fn t(second: u64) -> SimTime {

@@ -200,5 +200,12 @@ fn a_promoted_replica_has_what_it_received_and_the_old_primary_does_not_fit_behi
     assert_eq!(stage.say(0, Statement::Read(ROW), 100), [[0, 11]]);
     assert_eq!(stage.say(0, Statement::Read(Row { id: 8, ..ROW }), 100), [[0, 1]]);
     assert_eq!(stage.say(0, Statement::Insert(Row { id: 9, ..ROW }, 1), 100), [[0, 0]]);
+    assert_eq!(stage.say(0, Statement::Commit, 100), [[0, 0]]);
+    stage.world.power_on(primary, SimDuration::ZERO, true);
+    stage.advance(10_000);
     assert!(!stage.diverged());
+    let follows = DatabaseCommand::Demote(stage.servers[1]);
+    assert!(stage.world.command::<DatabaseConsole>(stage.servers[0], follows));
+    stage.advance(1_000);
+    assert!(stage.diverged());
 }
