@@ -4,6 +4,8 @@
 //! Never here: prices (`bill`), rates (`year`).
 //! Modelled on: Pareto fronts; reference: brute force over all pairs.
 
+use std::collections::BTreeMap;
+
 use super::bill::Bill;
 use super::compare::Comparison;
 use super::year::{Year, split_brains, years};
@@ -28,6 +30,8 @@ pub struct Choice {
     pub bill: Bill,
     /// Another design is as good in all of these, and better in one.
     pub beaten: bool,
+    /// What each disaster contributes to time without service and writes lost.
+    parts: BTreeMap<String, SimDuration>,
 }
 
 /// Why a design is advised. None is in which two ever act as the only one.
@@ -63,7 +67,27 @@ pub struct Advice {
     pub mostly: String,
     /// The command that shows one run of that.
     pub look: String,
+    /// Service and disaster, where one that was not weighed does not come back.
+    pub stays_away: Vec<(String, String)>,
+    /// Of the best: the least change of one rate under which another one is.
+    pub unless: Option<Unless>,
 }
+
+/// Rates are assumptions: what the best one's lead rests on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unless {
+    /// Whose rate it is.
+    pub disaster: String,
+    /// It strikes less often, or else more.
+    pub rarer: bool,
+    /// By that factor, in tenths, rounded up.
+    pub tenths: u64,
+    /// The design that would be best then.
+    pub architecture: String,
+}
+
+/// Nobody's rate is wrong by more.
+const TENTHS_MAX: u64 = 1_000;
 
 /// Everything.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,18 +111,37 @@ pub struct Offer<'a> {
 }
 
 impl Choice {
-    /// What users miss in a year: time without service, and time whose writes are gone.
-    fn missed(&self) -> SimDuration {
-        self.away + self.lost
+    /// What users miss in a year: time without service, and time whose writes are gone. What was
+    /// not seen to come back misses more than anything that was, however soon its runs ended.
+    fn missed(&self) -> (bool, SimDuration) {
+        (self.away_at_least, self.away + self.lost)
     }
 
-    /// As good in everything, and better in something.
+    /// Under which rates of a single disaster another one would draw level.
+    fn unless<'a>(&'a self, other: &'a Choice) -> impl Iterator<Item = Unless> {
+        let lead = u128::from(other.missed().1.saturating_sub(self.missed().1).as_nanos());
+        let disasters = self.parts.keys().chain(other.parts.keys());
+        disasters.filter_map(move |disaster| {
+            let [own, others] = [self, other].map(|one| {
+                u128::from(one.parts.get(disaster).copied().unwrap_or_default().as_nanos())
+            });
+            let (rarer, gap) = (own < others, own.abs_diff(others));
+            let (more, less) =
+                if rarer { (gap, gap.checked_sub(lead)?) } else { (gap + lead, gap) };
+            let tenths = u64::try_from((0 < less).then(|| (10 * more).div_ceil(less))?).ok()?;
+            let (disaster, architecture) = (disaster.clone(), other.architecture.clone());
+            (tenths <= TENTHS_MAX).then_some(Unless { disaster, rarer, tenths, architecture })
+        })
+    }
+
+    /// As good in everything, and better in something; a lower bound is neither.
     fn beats(&self, other: &Choice) -> bool {
         let all = |one: &Choice| {
             [one.away.as_nanos(), one.lost.as_nanos(), one.split_brains, one.bill.a_year]
         };
         let pairs = all(self).into_iter().zip(all(other));
-        pairs.clone().all(|(one, another)| one <= another) && pairs.into_iter().any(|(a, b)| a < b)
+        let as_good = !self.away_at_least && pairs.clone().all(|(one, another)| one <= another);
+        as_good && pairs.into_iter().any(|(one, another)| one < another)
     }
 }
 
@@ -132,6 +175,10 @@ pub fn decide(
         if shared.is_empty() {
             return None;
         }
+        let mut parts: BTreeMap<String, SimDuration> = BTreeMap::new();
+        for (disaster, part, _) in shared.iter().flat_map(|year| &year.parts) {
+            *parts.entry(disaster.clone()).or_default() += *part;
+        }
         choices.push(Choice {
             architecture: offer.architecture.to_owned(),
             away: sum(&shared, |year| year.away),
@@ -141,6 +188,7 @@ pub fn decide(
             split_brains: split_brains(comparison, offer.architecture),
             bill: offer.bill,
             beaten: false,
+            parts,
         });
     }
     for at in 0..choices.len() {
@@ -152,9 +200,8 @@ pub fn decide(
     let keeps_all = |choice: &&Choice| {
         let mut own = cells().filter(|(cell, _)| cell.architecture == choice.architecture);
         own.all(|(cell, records)| {
-            let (missed, open) = cell.asked.of_campaign(records);
-            let each = records.iter().all(|record| cell.asked.of_run(record).0.is_empty());
-            records.is_empty() || missed.is_empty() && open.is_empty() && each
+            let (missed, open) = cell.asked.of_design(records);
+            records.is_empty() || missed.is_empty() && open.is_empty()
         })
     };
     let today = choices.iter().find(|choice| Some(choice.architecture.as_str()) == baseline);
@@ -178,13 +225,21 @@ pub fn decide(
         (Why::SmallestStep, sound().filter(better).min_by_key(step)),
     ];
     let advice = found.into_iter().filter_map(|(why, choice)| {
-        let architecture = choice?.architecture.clone();
+        let (choice, architecture) = (choice?, choice?.architecture.clone());
         let mostly = of(&architecture).iter().max_by_key(|year| year.away)?.mostly.clone();
         let at = cells()
             .position(|(cell, _)| cell.architecture == architecture && cell.disaster == mostly)?;
         let seed = comparison.records[at].first()?.seed;
         let look = format!("{} --seed {seed} --html run.html", commands[at]);
-        Some(Advice { why, architecture, mostly, look })
+        let unweighed = of(&architecture).into_iter().filter(|year| !everywhere(&year));
+        let stays_away = unweighed.flat_map(|year| {
+            let parts = year.parts.iter().filter(|(_, _, stays_away)| *stays_away);
+            parts.map(|(disaster, _, _)| (year.service.clone(), disaster.clone()))
+        });
+        let stays_away = stays_away.collect();
+        let rivals = sound().filter(|other| why == Why::Best && !other.away_at_least);
+        let unless = rivals.flat_map(|other| choice.unless(other)).min_by_key(|one| one.tenths);
+        Some(Advice { why, architecture, mostly, look, stays_away, unless })
     });
     let advice = advice.collect();
     Some(Decision { currency: currency.to_owned(), choices, advice, no_objectives })
@@ -216,7 +271,8 @@ mod tests {
         for one in &found.choices {
             let others = found.choices.iter().filter(|other| *other != one);
             let mut no_worse = others.filter(|other| {
-                other.away <= one.away
+                !other.away_at_least
+                    && other.away <= one.away
                     && other.lost <= one.lost
                     && other.split_brains <= one.split_brains
                     && other.bill.a_year <= one.bill.a_year
@@ -236,5 +292,38 @@ mod tests {
             cell.every = None;
         }
         assert!(decide(&comparison, &commands, (&offers, today), "EUR").is_none());
+    }
+
+    fn costing(architecture: &str, [cut, fire]: [u64; 2]) -> Choice {
+        let parts = [("cut", cut), ("fire", fire)];
+        Choice {
+            architecture: architecture.to_owned(),
+            away: SimDuration::from_secs(cut + fire),
+            away_at_least: false,
+            lost: SimDuration::ZERO,
+            lost_at_least: false,
+            split_brains: 0,
+            bill: Bill::default(),
+            beaten: false,
+            parts: parts.map(|(name, s)| (name.to_owned(), SimDuration::from_secs(s))).into(),
+        }
+    }
+
+    /// 10 + 40 against 70 + 10: level at half as many cuts, or at twice as many fires.
+    #[test]
+    fn a_lead_ends_at_the_rate_at_which_both_sums_are_equal() {
+        let (best, other) = (costing("best", [10, 40]), costing("other", [70, 10]));
+        let found = best.unless(&other).map(|one| (one.disaster, one.rarer, one.tenths));
+        let expected = [("cut".to_owned(), true, 20), ("fire".to_owned(), false, 20)];
+        assert_eq!(found.take(2).collect::<Vec<_>>(), expected);
+        assert_eq!(best.unless(&costing("worse in both", [20, 50])).count(), 0);
+    }
+
+    #[test]
+    fn what_never_came_back_beats_nothing_because_its_runs_ended() {
+        let (burnt, slow) = (costing("burnt", [0, 10]), costing("slow", [0, 90]));
+        assert!(burnt.beats(&slow));
+        let burnt = Choice { away_at_least: true, ..burnt };
+        assert!(!burnt.beats(&slow) && slow.missed() < burnt.missed());
     }
 }

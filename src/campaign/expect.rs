@@ -60,7 +60,7 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
             say(violation.claim);
         }
     }
-    let (violations, gaps) = asked.of_campaign(records);
+    let (violations, gaps) = asked.of_sample(records);
     wrong.extend(violations.into_iter().map(|violation| violation.claim));
     wrong.extend(gaps.into_iter().map(|gap| gap.to_string()));
     wrong

@@ -32,6 +32,8 @@ pub fn level(cell: &CellSummary) -> Option<u8> {
     for service in &cell.services {
         let Some(Rto::Lasted(rto)) = service.rto.max else { return None };
         let rpo = match service.rpo.max {
+            // With a longer history the loss would be older.
+            Some(Rpo::Lost(_)) if service.rpo_at_least => return None,
             Some(Rpo::Lost(rpo)) => rpo,
             Some(Rpo::NotAudited) => return None,
             None => SimDuration::ZERO,
@@ -67,5 +69,8 @@ mod tests {
         assert_eq!(with(lasted(7_200), 0), Some(5));
         assert_eq!(with(lasted(7_200), 7_200), Some(4));
         assert_eq!(with(Rto::LongerThan(SimDuration::from_secs(900)), 0), None);
+        assert_eq!(with(lasted(900), 60), Some(5));
+        cell.services[0].rpo_at_least = true;
+        assert_eq!(level(&cell), None, "all that was ever written is gone");
     }
 }

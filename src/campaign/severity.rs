@@ -61,9 +61,10 @@ impl Severity {
 impl ServiceSummary {
     /// Of what its clients went through.
     pub fn severity(&self) -> Severity {
-        if 0 < self.lost.events {
-            return Severity::Damage;
-        }
+        if 0 < self.lost.events { Severity::Damage } else { self.by_time() }
+    }
+
+    fn by_time(&self) -> Severity {
         let reached = self.rto.p95.as_ref().map(|p95| p95.at).or(self.rto.max);
         reached.map_or(Severity::Unnoticed, Severity::by)
     }
@@ -103,6 +104,8 @@ pub struct Standing {
     pub worst: Option<Severity>,
     /// How many disasters end so.
     pub so_bad: usize,
+    /// After how many some service is not back, whatever else they do.
+    pub lasting: usize,
     /// Of how many.
     pub of: usize,
 }
@@ -114,7 +117,7 @@ pub fn standings(summary: &Summary) -> Vec<Standing> {
         let name = &cell.architecture;
         let at = found.iter().position(|one| one.architecture == *name).unwrap_or_else(|| {
             let architecture = name.clone();
-            found.push(Standing { architecture, worst: None, so_bad: 0, of: 0 });
+            found.push(Standing { architecture, worst: None, so_bad: 0, lasting: 0, of: 0 });
             found.len() - 1
         });
         let (severity, standing) = (cell.severity(), &mut found[at]);
@@ -122,6 +125,8 @@ pub fn standings(summary: &Summary) -> Vec<Standing> {
             continue;
         }
         standing.of += 1;
+        standing.lasting +=
+            usize::from(cell.services.iter().any(|one| one.by_time() == Severity::Lasting));
         if standing.worst < severity {
             (standing.worst, standing.so_bad) = (severity, 0);
         }
@@ -146,6 +151,7 @@ mod tests {
         assert_eq!(found, [lasting, minutes, damage, seconds, seconds, None]);
         let worst: Vec<_> = standings(&summary).iter().map(|one| (one.worst, one.of)).collect();
         assert_eq!(worst, [(lasting, 2), (minutes, 2), (damage, 1)]);
+        assert!(standings(&summary).iter().map(|one| one.lasting).eq([1, 0, 0]));
     }
 
     #[test]

@@ -84,9 +84,9 @@ pub struct CellSummary {
     pub violated: u64,
     /// Runs in which too little was seen.
     pub inconclusive: u64,
-    /// Bounds on statistics that the runs miss.
+    /// Objectives that are missed.
     pub missed: Vec<Violation>,
-    /// Bounds on statistics that so few runs cannot decide.
+    /// Objectives that these runs cannot decide.
     pub undecided: Vec<Gap>,
 }
 
@@ -109,11 +109,13 @@ pub struct ServiceSummary {
     pub rpo_at_least: bool,
     /// Runs whose audit was not complete.
     pub rpo_censored: u64,
-    /// Runs that lost anything acknowledged.
+    /// Runs that lost anything acknowledged, of those in which that is known.
     pub lost: Share,
     /// Most acknowledged operations lost in one run.
     pub lost_most: u64,
-    /// Most operations of which one store had its part and another had not, in one run.
+    /// Runs that left an operation of which one store has its part and another has not.
+    pub halved: u64,
+    /// Most such operations in one run.
     pub halves_most: u64,
     /// Mean time per phase, over the runs that have phases, in the order of the path.
     pub phases: Vec<(String, SimDuration)>,
@@ -172,7 +174,7 @@ impl Summary {
         (services().map(|one| one.censored).sum(), services().map(|one| one.runs).sum())
     }
 
-    /// Every bound on a statistic that is missed or not decided, by cell.
+    /// Every objective that is missed or not decided, by cell.
     pub fn verdict(&self) -> Verdict {
         let missed = self.cells.iter().flat_map(|cell| cell.missed.iter().cloned());
         let undecided = self.cells.iter().flat_map(|cell| cell.undecided.iter().cloned());
@@ -210,7 +212,7 @@ pub fn summarize(comparison: &Comparison) -> Summary {
         };
         let (missed, undecided) = match records.is_empty() {
             true => (Vec::new(), Vec::new()),
-            false => cell.asked.of_campaign(records),
+            false => cell.asked.of_design(records),
         };
         CellSummary {
             missed,
@@ -251,6 +253,7 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
     let runs = all.len() as u64;
     let losses = || all.iter().filter_map(|one| one.measure.loss.as_ref());
     let lost = losses().filter(|loss| 0 < loss.lost_ops).count() as u64;
+    let is_known = |loss: &&Loss| 0 < loss.lost_ops || loss.rpo.is_some();
     let lost_most = losses().map(|loss| loss.lost_ops).max().unwrap_or(0);
     let rtos: Vec<Rto> = all.iter().map(|one| one.measure.rto).collect();
     let rto = Spread::of(rtos.iter().copied());
@@ -278,8 +281,9 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
         rpo: Spread::of(losses().map(Rpo::of)),
         rpo_at_least: losses().any(|loss| loss.rpo_at_least),
         rpo_censored: losses().filter(|loss| loss.rpo.is_none()).count() as u64,
-        lost: interval::rare(lost, losses().count() as u64),
+        lost: interval::rare(lost, losses().filter(is_known).count() as u64),
         lost_most,
+        halved: losses().filter(|loss| 0 < loss.halves).count() as u64,
         halves_most: losses().map(|loss| loss.halves).max().unwrap_or(0),
         phases: phases(&all),
     }

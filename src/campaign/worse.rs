@@ -7,6 +7,7 @@
 use super::summary::{CellSummary, Quantile, Rto, ServiceSummary, Summary};
 use crate::engine::time::SimDuration;
 use crate::measure::interval::Share;
+use crate::measure::interval::rare;
 
 /// What may not become worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,7 +105,7 @@ fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Co
             Criterion::RtoP50 => slower(old, new, |one| one.rto.p50),
             Criterion::RtoP95 => slower(old, new, |one| one.rto.p95),
             Criterion::RtoP99 => slower(old, new, |one| one.rto.p99),
-            Criterion::Rpo | Criterion::SplitBrain => more(&old.lost, &new.lost),
+            Criterion::Rpo | Criterion::SplitBrain => loses_more(old, new),
         };
         Some((new.name.clone(), worse, claim))
     });
@@ -131,7 +132,14 @@ fn slower(
     (Some(old.upper < now.lower), format!("{}, {} before", value(now.at), value(old.at)))
 }
 
-fn more(old: &Share, new: &Share) -> (Option<bool>, String) {
+/// Writes that could be read back before and cannot now may be lost.
+fn loses_more(old: &ServiceSummary, new: &ServiceSummary) -> (Option<bool>, String) {
+    let [unread_before, unread] = [old, new].map(|one| rare(one.rpo_censored, one.runs));
+    let (old, new) = (&old.lost, &new.lost);
+    if new.lower <= old.upper && unread_before.upper < unread.lower {
+        let Share { events, of, .. } = unread;
+        return (None, format!("in {events} of {of} runs not all writes could be read back"));
+    }
     let claim = format!(
         "{} of {} runs lose something, {} of {} before",
         new.events, new.of, old.events, old.of
@@ -171,5 +179,13 @@ mod tests {
         assert!(worse(later_by(600_000, 40)).contains(&Some(true)));
         assert!(worse(later_by(0, 40)).iter().all(|worse| *worse == Some(false)));
         assert!(worse(later_by(600_000, 2)).contains(&None));
+    }
+
+    #[test]
+    fn a_design_whose_writes_cannot_be_read_back_is_not_found_to_be_as_good() {
+        let mut cells = summarize(&sample::comparison(40)).cells;
+        let old = cells.remove(1).services.remove(0);
+        let new = ServiceSummary { rpo_censored: 40, lost: rare(0, 0), ..old.clone() };
+        assert_eq!([&old, &new].map(|one| loses_more(&old, one).0), [Some(false), None]);
     }
 }

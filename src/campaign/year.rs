@@ -39,6 +39,9 @@ pub struct Year {
     pub lost: SimDuration,
     /// Or more: some run's audit could not look at everything.
     pub lost_at_least: bool,
+    /// What each disaster that has a rate contributes to both together, and whether some run of it
+    /// ended before the service was back.
+    pub parts: Vec<(String, SimDuration, bool)>,
 }
 
 impl Year {
@@ -85,7 +88,7 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
     known.sort_by_key(|(architecture, _)| order(architecture));
 
     let year = |(architecture, service): (&str, &str)| {
-        let (mut away, mut squares, mut at_least) = (0.0, 0.0, false);
+        let (mut away, mut squares, mut parts) = (0.0, 0.0, Vec::new());
         let (mut lost, mut lost_at_least) = (0.0, false);
         let (mut most, mut strikes) = ((0.0, ""), Vec::new());
         for (cell, records, every) in struck().filter(|of| of.0.architecture == architecture) {
@@ -98,14 +101,15 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             let rate = float(YEAR.as_nanos()) / float(every.as_nanos().max(1));
             away += rate * mean;
             squares += rate * rate * give_or_take * give_or_take;
-            at_least |= runs.iter().any(|one| one.measure.rto.censored());
             if most.0 < rate * mean {
                 most = (rate * mean, &cell.disaster);
             }
             let losses: Vec<_> = runs.iter().filter_map(|one| one.measure.loss.as_ref()).collect();
             let ages = losses.iter().map(|loss| loss.rpo.unwrap_or(SimDuration::ZERO));
-            lost +=
-                rate * Mean::of(&ages.map(|age| float(age.as_nanos())).collect::<Vec<_>>()).value;
+            let age = Mean::of(&ages.map(|age| float(age.as_nanos())).collect::<Vec<_>>()).value;
+            lost += rate * age;
+            let stays_away = runs.iter().any(|one| one.measure.rto.censored());
+            parts.push((cell.disaster.clone(), span(rate * (mean + age)), stays_away));
             lost_at_least |= losses.iter().any(|loss| loss.rpo.is_none() || loss.rpo_at_least);
         }
         Year {
@@ -114,10 +118,11 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             away: span(away),
             give_or_take: span(squares.sqrt()),
             away_in_a_bad_year: bad_year(&strikes, YEAR),
-            at_least,
+            at_least: parts.iter().any(|(_, _, stays_away)| *stays_away),
             mostly: most.1.to_string(),
             lost: span(lost),
             lost_at_least,
+            parts,
         }
     };
     known.into_iter().map(year).collect()

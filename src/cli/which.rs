@@ -117,7 +117,7 @@ impl WhichRun {
             .map_err(|why: String| Failure::BadInput(format!("{}: {why}", self.scenario)))?;
         let record = &mut watched.record;
         // One run is the smallest campaign.
-        let (violations, gaps) = asked.of_campaign(std::slice::from_ref(record));
+        let (violations, gaps) = asked.of_sample(std::slice::from_ref(record));
         record.violations.extend(violations);
         record.gaps.extend(gaps);
         record.reproduce = self.reproduce(seed);

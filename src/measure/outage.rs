@@ -145,7 +145,9 @@ pub(super) struct Tracker {
     bare_summed: SimDuration,
     bad_last: Option<SimTime>,
     strikes: Vec<Strike>,
+    /// Those since measuring began: the others brought the design up.
     struck: Vec<SimTime>,
+    since: SimTime,
     ack_last: Option<SimTime>,
     ack_gap_max: SimDuration,
     counts: Counts,
@@ -180,6 +182,7 @@ impl Tracker {
             bad_last: None,
             strikes: setup.measure_from.map(fixed).into_iter().collect(),
             struck: Vec::new(),
+            since: setup.since,
             ack_last: None,
             ack_gap_max: SimDuration::ZERO,
             counts: Counts::default(),
@@ -256,7 +259,7 @@ impl Tracker {
 
     pub(super) fn struck(&mut self, at: SimTime) {
         self.settle();
-        self.struck.push(at);
+        self.struck.extend((self.since <= at).then_some(at));
         if !self.onset_fixed {
             self.strikes.push(Strike { at, first_good: None, ack_gap: SimDuration::ZERO });
         }

@@ -44,7 +44,7 @@ impl Level {
     }
 
     /// The rank of the sample quantile among `n`, from 0.
-    pub(super) fn rank(self, n: usize) -> usize {
+    pub fn rank(self, n: usize) -> usize {
         let rank = (n * self.numerator as usize).div_ceil(self.denominator as usize);
         rank.max(1) - 1
     }
@@ -112,6 +112,13 @@ pub fn quantile<T: Ord + Copy>(sorted: &[T], level: Level) -> Option<Quantile<T>
     Some(Quantile { at: sorted[at], lower: sorted[lower], upper: sorted[upper] })
 }
 
+/// Whether so many of `n` beyond a value show, with 95 % confidence, that the quantile is beyond
+/// it: that takes fewer runs than an interval does.
+pub fn is_beyond(n: usize, level: Level, beyond: usize) -> bool {
+    let within = Binomial::new(level.share(), n as u64).map(|all| all.cdf((n - beyond) as u64));
+    within.is_ok_and(|chance| chance <= 1.0 - COVERAGE + TIE)
+}
+
 /// The largest share of runs that may exceed the greatest of `n`, with 95 % confidence.
 pub fn beyond_max(n: usize) -> f64 {
     let n = u32::try_from(n).map_or(f64::from(u32::MAX), f64::from);
@@ -169,5 +176,14 @@ mod tests {
         let found = quantile(&sorted, Level::MEDIAN);
         assert_eq!(found, Some(Quantile { at: 50, lower: 41, upper: 61 }));
         assert!((beyond_max(100) - 0.029_513).abs() < 1e-6); // a little under 3/n
+    }
+
+    /// Of 20 runs three lie beyond their p95 with a probability of 7.5 %, four with 1.6 %.
+    #[test]
+    fn few_runs_can_refute_what_they_cannot_confirm() {
+        let least = |n, level| (0..=n).find(|beyond| is_beyond(n, level, *beyond));
+        assert_eq!(least(20, Level::P95), Some(4));
+        assert_eq!(least(1, Level::P99), Some(1));
+        assert_eq!(least(4, Level::MEDIAN), None);
     }
 }

@@ -194,9 +194,15 @@ fn sum(checked: &Checked, paint: Paint) -> String {
     let counts: Vec<String> = counts.into_iter().flatten().collect();
     let worst = checked.findings.first().map(|finding| finding.rule.severity);
     let unproved = |one: &Finding| one.drill.is_some() && one.proof.is_none();
-    let hint = match checked.findings.iter().any(unproved) {
-        true => paint.with(Ink::Faint, " (--prove runs the scenario behind each)"),
-        false => String::new(),
+    let unshown = checked.findings.iter().filter(|one| one.drill.is_none()).count();
+    let hints = [
+        checked.findings.iter().any(unproved).then(|| "--prove runs their scenarios".to_string()),
+        (0 < unshown).then(|| format!("{unshown} from upstream's source, without a scenario")),
+    ];
+    let hints: Vec<String> = hints.into_iter().flatten().collect();
+    let hint = match hints.is_empty() {
+        true => String::new(),
+        false => paint.with(Ink::Faint, &format!(" ({})", hints.join("; "))),
     };
     let (ink, text) = match worst {
         None => (Ink::Good, "nothing found".to_string()),

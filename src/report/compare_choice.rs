@@ -1,12 +1,12 @@
 //! Choice, as text: what a year of each design costs its users and its owner, and what is advised.
 //!
-//! Here: one table and up to three lines beneath.
+//! Here: one table, and the advice beneath.
 //! Never here: the sums.
 //! Modelled on: -
 
 use super::compare_year::told;
 use super::paint::{Ink, Paint};
-use crate::campaign::choice::{Advice, Choice, Decision, Why};
+use crate::campaign::choice::{Advice, Choice, Decision, Unless, Why};
 use crate::engine::time::SimDuration;
 
 /// 1 234 567.
@@ -90,7 +90,7 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         page.push_str(&format!("{text}\n"));
     }
     page.push('\n');
-    for Advice { why, architecture, mostly, look } in &decision.advice {
+    for Advice { why, architecture, mostly, look, stays_away, unless } in &decision.advice {
         let because = match why {
             Why::Best => "the least time without service and writes lost",
             Why::Cheapest => "the cheapest that keeps every objective",
@@ -98,11 +98,21 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         };
         let name = paint.with(Ink::Strong, architecture);
         page.push_str(&format!("  {name}: {because}; mostly away by {mostly}\n"));
+        if let Some(Unless { disaster, rarer, tenths, architecture }) = unless {
+            let (times, how) = (tenths / 10, if *rarer { "as rare" } else { "as frequent" });
+            let rate = format!("were {disaster} {times}.{} times {how}", tenths % 10);
+            page.push_str(&format!("    {rate}, {architecture} would draw level\n"));
+        }
+        for (service, disaster) in stays_away {
+            let text =
+                format!("not weighed, since others lack it: {service} stays away after {disaster}");
+            page.push_str(&format!("    {}\n", paint.with(Ink::Bad, &text)));
+        }
         page.push_str(&format!("    {}\n", paint.with(Ink::Faint, look)));
     }
     let cheapest = decision.advice.iter().any(|advice| advice.why == Why::Cheapest);
     if !decision.no_objectives && !cheapest {
-        let none = "no design keeps every objective in each disaster";
+        let none = "no design is seen to keep every objective in each disaster";
         page.push_str(&format!("  {}\n", paint.with(Ink::Bad, none)));
     }
     if decision.no_objectives {

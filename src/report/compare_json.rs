@@ -108,6 +108,15 @@ fn decision(decision: &Decision) -> Value {
             "architecture": one.architecture,
             "mostly": one.mostly,
             "look": one.look,
+            "stays_away": one.stays_away.iter().map(|(service, disaster)| {
+                json!({ "service": service, "disaster": disaster })
+            }).collect::<Vec<_>>(),
+            "unless": one.unless.as_ref().map(|unless| json!({
+                "disaster": unless.disaster,
+                "rarer": unless.rarer,
+                "factor_tenths": unless.tenths,
+                "architecture": unless.architecture,
+            })),
         })
     });
     json!({
@@ -176,6 +185,7 @@ fn service(service: &ServiceSummary) -> Value {
         "rpo_censored": service.rpo_censored,
         "lost": share(&service.lost),
         "lost_acked_max": service.lost_most,
+        "half_there_runs": service.halved,
         "half_there_max": service.halves_most,
         "phases": service.phases.iter().map(|(name, mean)| json!({
             "name": name,

@@ -185,8 +185,8 @@ fn glance(
 
 /// What has to be said beside an RTO.
 pub fn flags(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
-    let [never, lost] = of_service(service);
-    [never, of_roles(cell, Some(&service.name)), lost].into_iter().flatten().collect()
+    let [never, lost, half] = of_service(service);
+    [never, of_roles(cell, Some(&service.name)), lost, half].into_iter().flatten().collect()
 }
 
 fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
@@ -194,10 +194,11 @@ fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
     (0 < events).then(|| Flag { text: text(), ink })
 }
 
-fn of_service(service: &ServiceSummary) -> [Option<Flag>; 2] {
+fn of_service(service: &ServiceSummary) -> [Option<Flag>; 3] {
     [
         flag("never back", (service.censored, service.runs), Ink::Bad),
         flag("loses writes", (service.lost.events, service.lost.of), Ink::Bad),
+        flag("half there", (service.halved, service.runs), Ink::Bad),
     ]
 }
 
@@ -222,7 +223,7 @@ mod tests {
         let (design, glances) = &rows[2];
         let texts: Vec<_> = glances[0].flags.iter().map(|flag| flag.text.as_str()).collect();
         assert_eq!(design, "nfs-unfenced");
-        assert_eq!(texts, ["divergence", "loses writes"]);
+        assert_eq!(texts, ["divergence", "loses writes", "half there"]);
         assert_eq!((glances[1].value.as_str(), glances[1].lacking), ("n/a", true));
     }
 }

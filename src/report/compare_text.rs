@@ -255,7 +255,7 @@ fn objectives_by_design(page: &mut String, said: &[Said<'_>], paint: Paint) {
             parts.push(paint.with(Ink::Bad, &format!("missed under {}", missed.join(", "))));
         }
         if !open.is_empty() {
-            let few = format!("too few runs to tell under {}", plural(open.len(), "disaster"));
+            let few = format!("not decided under {}", plural(open.len(), "disaster"));
             parts.push(paint.with(Ink::Doubt, &few));
         }
         page.push_str(&format!("    {design}: {}\n", parts.join("; ")));

@@ -193,8 +193,9 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
         let (ink, text) = lost(loss);
         row("RPO", &paint.with(ink, &text));
         if 0 < loss.halves {
-            let what = "are half there: what one store has, another has lost";
-            row("", &paint.with(Ink::Bad, &format!("{} writes {what}", loss.halves)));
+            let writes = plural(usize::try_from(loss.halves).unwrap_or(usize::MAX), "write");
+            let text = format!("{writes} half there: what one store has, another lacks");
+            row("", &paint.with(Ink::Bad, &text));
         }
     }
     phases(page, service, paint);

@@ -1,19 +1,23 @@
 //! Objectives: bounds that a scenario sets on measures, held against finished runs.
 //!
-//! A bound on each run is held against every run by itself. A bound on a statistic is held against
-//! a campaign, of which a single run is the smallest: its statistic is its value. A quantile that
-//! lies in its bound over too few runs for an interval is a gap.
+//! A bound on each run is held against every run by itself. A bound on a statistic is *decided* by
+//! its 95 % interval: kept if all of that lies in the bound, missed if none of it does, else open.
+//! Who asks about some seeds and not about the design, a single run or a test, takes the statistic
+//! of these as it is. What was not measured is open, and so is a loss that nobody could look for.
 //!
 //! Here: a measure's value in a record, statistics over records.
 //! Never here: the definition of a measure.
 //! Modelled on: service level objectives.
 
+use std::cmp::Ordering;
+
 use super::record::{Gap, Record, ServiceRecord, Violation};
-use crate::engine::time::SimTime;
+use crate::engine::time::{SimDuration, SimTime};
 use crate::measure::Rto;
-use crate::measure::quantile::{Level, ranks};
+use crate::measure::mean::Mean;
+use crate::measure::quantile::{Level, is_beyond, quantile};
 use crate::scenario::Scenario;
-use crate::scenario::model::{Measure, Objective, Statistic};
+use crate::scenario::model::{Bound, Measure, Objective, Statistic};
 
 /// The name under which a missed objective is a violation.
 pub const PROPERTY: &str = "objective";
@@ -34,39 +38,58 @@ impl Asked {
         Asked { objectives: scenario.objectives.clone(), service: service.to_owned() }
     }
 
-    /// Bounds on each run that this one misses.
+    /// Bounds on each run that this one misses, or leaves open.
     pub fn of_run(&self, record: &Record) -> (Vec<Violation>, Vec<Gap>) {
-        held(self, std::slice::from_ref(record), |statistic| statistic == Statistic::Each)
+        let each = self.objectives.iter().filter(|one| one.statistic == Statistic::Each);
+        self.held(each, std::slice::from_ref(record), Of::Sample)
     }
 
-    /// Bounds on statistics that these runs miss.
-    pub fn of_campaign(&self, records: &[Record]) -> (Vec<Violation>, Vec<Gap>) {
-        held(self, records, |statistic| statistic != Statistic::Each)
+    /// Bounds on statistics that these very runs miss.
+    pub fn of_sample(&self, records: &[Record]) -> (Vec<Violation>, Vec<Gap>) {
+        let statistics = self.objectives.iter().filter(|one| one.statistic != Statistic::Each);
+        self.held(statistics, records, Of::Sample)
+    }
+
+    /// All bounds that a design misses, as these runs of it show, and those that they leave open.
+    pub fn of_design(&self, records: &[Record]) -> (Vec<Violation>, Vec<Gap>) {
+        self.held(self.objectives.iter(), records, Of::Design)
+    }
+
+    fn held<'a>(
+        &self,
+        objectives: impl Iterator<Item = &'a Objective>,
+        records: &[Record],
+        of: Of,
+    ) -> (Vec<Violation>, Vec<Gap>) {
+        let (mut violations, mut gaps) = (Vec::new(), Vec::new());
+        for objective in objectives {
+            let service = objective.service.as_deref().unwrap_or(&self.service);
+            match hold(objective, service, records, of) {
+                Held::Yes => {}
+                Held::No { value, at } => violations.push(Violation {
+                    property: PROPERTY,
+                    at,
+                    claim: format!(
+                        "{}: it was {}",
+                        objective.text,
+                        shown(objective.measure, value)
+                    ),
+                    evidence: vec![],
+                }),
+                Held::Unseen(why) => {
+                    gaps.push(Gap::Unseen { what: format!("{}: {why}", objective.text) });
+                }
+            }
+        }
+        (violations, gaps)
     }
 }
 
-fn held(
-    asked: &Asked,
-    records: &[Record],
-    meant: fn(Statistic) -> bool,
-) -> (Vec<Violation>, Vec<Gap>) {
-    let (mut violations, mut gaps) = (Vec::new(), Vec::new());
-    for objective in asked.objectives.iter().filter(|objective| meant(objective.statistic)) {
-        let service = &asked.service;
-        match hold(objective, service, records) {
-            Held::Yes => {}
-            Held::No { value, at } => violations.push(Violation {
-                property: PROPERTY,
-                at,
-                claim: format!("{}: it was {}", objective.text, shown(objective.measure, value)),
-                evidence: vec![],
-            }),
-            Held::Unseen(why) => {
-                gaps.push(Gap::Unseen { what: format!("{}: {why}", objective.text) });
-            }
-        }
-    }
-    (violations, gaps)
+/// What a statistic is meant to be of.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Of {
+    Sample,
+    Design,
 }
 
 enum Held {
@@ -75,38 +98,77 @@ enum Held {
     Unseen(&'static str),
 }
 
-fn hold(objective: &Objective, service: &str, records: &[Record]) -> Held {
-    let service = objective.service.as_deref().unwrap_or(service);
-    let seen = |record| Some((value(record, service, objective.measure)?, record));
-    let mut values: Vec<_> = records.iter().filter_map(seen).collect();
-    if values.is_empty() {
-        return Held::Unseen("nothing was measured");
-    }
+fn hold(objective: &Objective, service: &str, records: &[Record], of: Of) -> Held {
+    let Objective { measure, bound, statistic, .. } = *objective;
+    let seen = |record| Some((value(record, service, measure)?, record));
+    let mut runs: Vec<_> = records.iter().filter_map(seen).collect();
     // Shortest first, what was not seen to end last.
-    values.sort_by_key(|(value, _)| (value.is_none(), *value));
-    let misses = |(value, _): &&(Option<u64>, &Record)| !objective.bound.holds(*value);
-    let (missed, at) = match objective.statistic {
-        Statistic::Each => match values.iter().rev().find(misses) {
-            None => return Held::Yes,
-            Some((value, record)) => (*value, record.ended_at),
-        },
+    runs.sort_by_key(|(value, _)| (value.is_none(), *value));
+    let Some(longest) = runs.last() else { return Held::Unseen("nothing was measured") };
+    let values: Vec<Option<u64>> = runs.iter().map(|(value, _)| *value).collect();
+    let ((value, record), is_sure) = match statistic {
+        Statistic::Each => {
+            (*runs.iter().rfind(|(value, _)| !bound.holds(*value)).unwrap_or(longest), true)
+        }
         Statistic::Mean => {
-            let sum: Option<u128> = values.iter().map(|(value, _)| value.map(u128::from)).sum();
-            let mean = sum.map(|sum| sum / values.len() as u128);
-            (mean.map(|mean| u64::try_from(mean).unwrap_or(u64::MAX)), values[0].1.ended_at)
+            let (mean, is_sure) = mean(&values, bound);
+            ((mean, runs[0].1), is_sure)
         }
         Statistic::Quantile(thousandths) => {
-            let rank = (values.len() * thousandths as usize).div_ceil(1_000).max(1) - 1;
-            let (value, record) = values[rank.min(values.len() - 1)];
-            let few =
-                1 < values.len() && ranks(values.len(), Level::thousandths(thousandths)).is_none();
-            if few && objective.bound.holds(value) {
-                return Held::Unseen("too few runs");
-            }
-            (value, record.ended_at)
+            let level = Level::thousandths(thousandths);
+            (runs[level.rank(runs.len())], is_quantile_sure(&values, level, bound))
         }
     };
-    if objective.bound.holds(missed) { Held::Yes } else { Held::No { value: missed, at } }
+    let is_loss = matches!(measure, Measure::LostAcked | Measure::LostBytes | Measure::HalfThere);
+    let mut losses = records.iter().flat_map(|record| &record.services);
+    let unaudited = |one: &ServiceRecord| {
+        one.name == service && one.measure.loss.is_some_and(|loss| 0 < loss.unaudited)
+    };
+    match bound.holds(value) {
+        _ if of == Of::Design && !is_sure => Held::Unseen("too few runs"),
+        false => Held::No { value, at: record.ended_at },
+        true if is_loss && bound.high.is_some() && losses.any(unaudited) => {
+            Held::Unseen("not all writes could be read back")
+        }
+        true => Held::Yes,
+    }
+}
+
+/// Below the bound, in it, or above.
+fn side(bound: Bound, value: Option<u64>) -> Ordering {
+    match value {
+        _ if bound.holds(value) => Ordering::Equal,
+        Some(value) if value < bound.low => Ordering::Less,
+        Some(_) | None => Ordering::Greater,
+    }
+}
+
+/// Whether the quantile of these sorted values is known to lie on its side of a bound.
+fn is_quantile_sure(sorted: &[Option<u64>], level: Level, bound: Bound) -> bool {
+    let sides: Vec<Ordering> = sorted.iter().map(|value| side(bound, *value)).collect();
+    match quantile(&sides, level) {
+        Some(found) => found.lower == found.upper,
+        None => is_beyond(sides.len(), level, sides.iter().filter(|side| side.is_gt()).count()),
+    }
+}
+
+/// The mean, and whether it is known to lie on its side of a bound.
+#[expect(
+    clippy::cast_precision_loss,
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "the width of an interval"
+)]
+fn mean(values: &[Option<u64>], bound: Bound) -> (Option<u64>, bool) {
+    let Some(values) = values.iter().copied().collect::<Option<Vec<u64>>>() else {
+        return (None, true);
+    };
+    let sum: u128 = values.iter().copied().map(u128::from).sum();
+    let mean = u64::try_from(sum / values.len() as u128).unwrap_or(u64::MAX);
+    let floats: Vec<f64> = values.iter().map(|value| *value as f64).collect();
+    let width = Mean::of(&floats).give_or_take as u64;
+    let [lower, upper] = [mean.saturating_sub(width), mean.saturating_add(width)];
+    (Some(mean), 1 < values.len() && side(bound, Some(lower)) == side(bound, Some(upper)))
 }
 
 /// Spans in nanoseconds; inner `None`: longer than was seen. Outer: not measured in this run.
@@ -114,8 +176,7 @@ pub fn value(record: &Record, service: &str, measure: Measure) -> Option<Option<
     let named = |one: &&ServiceRecord| one.name == service;
     let service = record.services.iter().find(named).map(|one| &one.measure);
     let found = || record.split_brain.iter().map(|one| &one.found);
-    let span =
-        |span: Option<crate::engine::time::SimDuration>| Some(span.map(|one| one.as_nanos()));
+    let span = |span: Option<SimDuration>| Some(span.map(|one| one.as_nanos()));
     let sum = |values: &mut dyn Iterator<Item = u64>| Some(Some(values.sum()));
     match measure {
         Measure::Rto => match service?.rto {
@@ -156,7 +217,7 @@ fn shown(measure: Measure, value: Option<u64>) -> String {
         | Measure::Unavailable
         | Measure::Rpo
         | Measure::DualBelief => {
-            format!("{} s", crate::engine::time::SimDuration::from_nanos(value))
+            format!("{} s", SimDuration::from_nanos(value))
         }
         Measure::LostAcked
         | Measure::LostBytes
@@ -175,7 +236,6 @@ fn shown(measure: Measure, value: Option<u64>) -> String {
 mod tests {
     use super::*;
     use crate::runner::sample;
-    use crate::scenario::model::Bound;
 
     fn objective(measure: Measure, statistic: Statistic, high: u64) -> Objective {
         let bound = Bound { low: 0, high: Some(high) };
@@ -188,21 +248,25 @@ mod tests {
         record
     }
 
+    fn asked(objective: Objective) -> Asked {
+        Asked { objectives: vec![objective], service: "hdfs-meta-write".to_owned() }
+    }
+
+    /// Missed, and open.
     fn judge(objective: Objective, records: &[Record]) -> (usize, usize) {
-        let service = "hdfs-meta-write".to_owned();
-        let asked = Asked { objectives: vec![objective], service };
-        let each = records.iter().map(|record| asked.of_run(record));
-        let all = each.chain([asked.of_campaign(records)]);
-        all.fold((0, 0), |sum, (found, gaps)| (sum.0 + found.len(), sum.1 + gaps.len()))
+        let (missed, open) = asked(objective).of_design(records);
+        (missed.len(), open.len())
     }
 
     #[test]
     fn one_run_is_its_own_statistic() {
         let run = [sample::record()]; // its RTO is 2.531 s
         for statistic in [Statistic::Each, Statistic::Mean, Statistic::Quantile(990)] {
-            let bound = |high| objective(Measure::Rto, statistic, high);
-            assert_eq!(judge(bound(2_531_000_000), &run), (0, 0));
-            assert_eq!(judge(bound(2_530_999_999), &run), (1, 0));
+            let missed = |high| {
+                let asked = asked(objective(Measure::Rto, statistic, high));
+                asked.of_run(&run[0]).0.len() + asked.of_sample(&run).0.len()
+            };
+            assert_eq!([2_531_000_000, 2_530_999_999].map(missed), [0, 1]);
         }
         assert_eq!(judge(objective(Measure::LostAcked, Statistic::Each, 0), &run), (1, 0));
         assert_eq!(judge(objective(Measure::SplitBrain, Statistic::Each, 3), &run), (0, 0));
@@ -210,15 +274,46 @@ mod tests {
 
     #[test]
     fn what_did_not_end_is_longer_than_any_bound_and_few_runs_prove_no_quantile() {
-        let second = crate::engine::time::SimDuration::from_secs(1);
+        let second = SimDuration::from_secs(1);
         let mut runs = vec![with_rto(Rto::Lasted(second)); 20];
         let p95 = || objective(Measure::Rto, Statistic::Quantile(950), 2_000_000_000);
+        assert_eq!(judge(p95(), &runs[..1]), (0, 1), "too few runs");
         assert_eq!(judge(p95(), &runs), (0, 1), "too few runs");
-        runs.resize(100, with_rto(Rto::Lasted(second)));
+        runs.resize(200, with_rto(Rto::Lasted(second)));
         assert_eq!(judge(p95(), &runs), (0, 0));
         runs[17] = with_rto(Rto::LongerThan(second));
         assert_eq!(judge(p95(), &runs), (0, 0));
         assert_eq!(judge(objective(Measure::Rto, Statistic::Each, u64::MAX), &runs), (1, 0));
         assert_eq!(judge(objective(Measure::Rto, Statistic::Mean, u64::MAX), &runs), (1, 0));
+    }
+
+    /// Runs of 1 to 100 s: the median lies between 41 and 61 s, the mean between 44.7 and 56.3 s.
+    #[test]
+    fn a_bound_within_the_interval_is_neither_kept_nor_missed() {
+        let runs: Vec<_> =
+            (1..=100).map(|s| with_rto(Rto::Lasted(SimDuration::from_secs(s)))).collect();
+        let within = |statistic, runs: &[Record], s: u64| {
+            judge(objective(Measure::Rto, statistic, s * 1_000_000_000), runs)
+        };
+        let [missed, open, kept] = [(1, 0), (0, 1), (0, 0)];
+        let median = [40, 41, 60, 61].map(|s| within(Statistic::Quantile(500), &runs, s));
+        assert_eq!(median, [missed, open, open, kept]);
+        let mean = [44, 45, 56, 57].map(|s| within(Statistic::Mean, &runs, s));
+        assert_eq!(mean, [missed, open, open, kept]);
+        let of_twenty = [16, 17].map(|s| within(Statistic::Quantile(950), &runs[..20], s));
+        assert_eq!(of_twenty, [missed, open]);
+    }
+
+    #[test]
+    fn writes_that_nobody_could_look_for_are_not_known_to_be_there() {
+        let mut run = sample::record();
+        let loss = run.services[1].measure.loss.as_mut().expect("it writes");
+        (loss.lost_ops, loss.unaudited) = (2, 400);
+        let run = [run];
+        let at_most = |lost| judge(objective(Measure::LostAcked, Statistic::Each, lost), &run);
+        assert_eq!([1, 2].map(at_most), [(1, 0), (0, 1)]);
+        let absent = Some("kudu-upsert".to_owned());
+        let absent = Objective { service: absent, ..objective(Measure::Rto, Statistic::Each, 1) };
+        assert_eq!(judge(absent, &run), (0, 1));
     }
 }

@@ -101,6 +101,41 @@ fn the_exit_status_is_the_verdict() {
 }
 
 #[test]
+fn a_comparison_is_a_gate_on_each_run_as_on_statistics() {
+    let folder = Folder::new();
+    let out = folder.path("out");
+    let gate = |objective: &str, faults: &str| {
+        let file = folder.file("a.toml", &format!("objectives = [{objective:?}]\n{SMALL}{faults}"));
+        outcome(&["compare", &file, "--runs", "6", "--out", &out.to_string_lossy()]).2
+    };
+    assert_eq!(["rto < 2s", "rto < 1m"].map(|objective| gate(objective, KILL)), [1, 0]);
+    assert_eq!(["rto_p50 < 2s", "rto_p50 < 1m"].map(|objective| gate(objective, KILL)), [1, 0]);
+    assert_eq!(gate("rto_p95 < 1m", KILL), 3, "too few runs");
+    let for_good = KILL.replace("for = \"5s\"", "until = \"never\"");
+    assert_eq!([KILL, &for_good].map(|faults| gate("lost_acked = 0", faults)), [0, 3]);
+}
+
+/// Every design of these families is built and run, under the death of what it is about.
+#[test]
+fn the_families_on_the_way_of_a_query_come_back() {
+    let folder = Folder::new();
+    let out = folder.path("out");
+    let families =
+        [("hms", "metastore-kill"), ("database", "process-kill"), ("membership", "impalad-kill")];
+    for (family, disaster) in families {
+        let designs = crate::cases::scenarios(&format!("architectures/{family}"));
+        let designs: Vec<_> = designs.iter().map(|path| path.to_string_lossy()).collect();
+        let (disaster, out) =
+            (format!("builtin/disasters/{family}/{disaster}.toml"), out.to_string_lossy());
+        let mut arguments = vec!["compare", &disaster, "--runs", "1", "--out", &out];
+        arguments.extend(["--set", "objectives=[\"rto < 5m\"]"]);
+        arguments.extend(designs.iter().map(|design| &**design));
+        let (text, complaint, status) = outcome(&arguments);
+        assert_eq!(status, 0, "{text}{complaint}");
+    }
+}
+
+#[test]
 fn bad_input_is_one_complaint_with_its_place_and_nothing_is_written() {
     let folder = Folder::new();
     let file = folder.file("bad.toml", &with("").replace("\"kill\"", "\"kil\""));

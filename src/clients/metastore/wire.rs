@@ -23,8 +23,9 @@ impl TableName {
     /// Tables of this database and of all above were there before a run, each with a definition of
     /// zero, and have a row once somebody changes them.
     pub const STOCK: u32 = u32::MAX - 2;
-    /// What an audit says of a partition whose file is gone, in place of what it holds.
-    pub const WITHOUT_DATA: u64 = 0;
+    /// What an audit says of a partition without its file, or a file without its partition, in
+    /// place of what it holds.
+    pub const HALF: u64 = 0;
 }
 
 /// What is asked.

@@ -204,6 +204,19 @@ fn nobody_noticed_is_an_rto_of_zero_and_measure_from_overrides() {
 }
 
 #[test]
+fn what_brought_a_design_up_is_no_onset_of_a_loss() {
+    let at = |s: u64| SimTime::from_nanos(s * 1_000_000_000);
+    let mut outages = Tracker::new(&Setup { since: at(50), ..Setup::new(1, 0) });
+    let mut writes = loss::Tracker::default();
+    writes.invoked(OpId(1), 1);
+    writes.ended(at(10), OpId(1), Outcome::Served);
+    writes.audited(OpId(1), false);
+    [20, 70].into_iter().for_each(|second| outages.struck(at(second)));
+    let rpo = outages.finish(at(200), writes).loss.and_then(|loss| loss.rpo);
+    assert_eq!(rpo, Some(SimDuration::from_secs(60)));
+}
+
+#[test]
 fn settled_means_good_for_a_stability_window() {
     let mut measures = Measures::new(&Setup::new(1, 0));
     let mut event = 0;

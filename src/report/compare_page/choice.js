@@ -9,11 +9,20 @@ const toDesign = name => make('a', called(name), '', { href: `#d${designs.indexO
 /** What users miss in a year: time without service, and time whose writes are gone. */
 const missed = choice => choice.away_s + choice.lost_s;
 
+const otherwise = ({ disaster, rarer, factor_tenths, architecture }) =>
+  say(rarer ? 'unless-rarer' : 'unless-oftener', {
+    disaster: named('disaster.', disaster),
+    factor: number(factor_tenths / 10),
+    design: called(architecture),
+  });
+const unweighed = ({ service, disaster }) =>
+  say('unweighed', { service: named('service.', service), disaster: named('disaster.', disaster) });
+
 /** One card for each design that is advised, with every reason for it. */
 function advice() {
   const card = name => {
     const reasons = decision.advice.filter(one => one.architecture === name);
-    const [{ mostly, look }] = reasons;
+    const [{ mostly, look, stays_away, unless }] = reasons;
     const { cost, away_s, away_at_least } = decision.choices.find(one => one.architecture === name);
     const away = orMore(away_s, away_at_least);
     return make('div', [
@@ -21,6 +30,8 @@ function advice() {
       make('h3', toDesign(name)),
       make('p', say('costs-a-year', { cost: money(cost), away })),
       make('p', say('mostly', { disaster: named('disaster.', mostly) }), 'faint'),
+      unless ? make('p', otherwise(unless), 'faint') : null,
+      stays_away.map(one => make('p', unweighed(one), 'bad')),
       command(look),
     ]);
   };

@@ -61,6 +61,7 @@ fn standing(standing: &Standing) -> Value {
         "architecture": standing.architecture,
         "worst": standing.worst.map(|worst| worst.name()),
         "so_bad": standing.so_bad,
+        "lasting": standing.lasting,
         "of": standing.of,
     })
 }

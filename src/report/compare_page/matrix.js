@@ -28,24 +28,27 @@ const flag = (events, of, text, kind = 'bad') =>
   events ? make('em', `${text} ${events}/${of}`, kind) : null;
 
 /** What an RTO does not say. */
-function flags({ noticed, censored, runs, lost, rto }) {
+function flags({ noticed, censored, runs, lost, rpo_censored, half_there_runs, rto }) {
   const unseen = rto.p50 && rto.p50.s === 0;
   return [
     unseen ? flag(noticed.events, noticed.of, say('noticed'), 'doubt') : null,
     flag(censored, runs, say('never-back')),
     flag(lost.events, lost.of, say('loses')),
+    flag(rpo_censored, runs, say('out-of-reach')),
+    flag(half_there_runs, runs, say('halves')),
   ];
 }
 
 /** What is true of a cell beside an RTO. */
 function flagsOfAll(cell) {
   const { passed, violated, inconclusive } = cell.verdicts;
+  const unread = inconclusive <= cell.services[shownOf(cell)]?.rpo_censored; // said beside its RTO
   return [
     ...splits(cell, state.service).map(([, grade, share]) =>
       flag(share.events, share.of, say('grade.' + grade), grade > 1 ? 'bad' : 'doubt'),
     ),
     cell.objectives_missed.length ? make('em', say('missed'), 'bad') : null,
-    flag(inconclusive, passed + violated + inconclusive, say('inconclusive'), 'doubt'),
+    unread ? null : flag(inconclusive, passed + violated + inconclusive, say('inconclusive'), 'doubt'),
   ];
 }
 
@@ -98,15 +101,16 @@ function entry(cell, name, label) {
 }
 
 function heading(design) {
-  const { worst, so_bad, of } = standing(design);
+  const { worst, so_bad, lasting, of } = standing(design);
+  const count = (step, so_bad) =>
+    make('small', [make('i', '', 'is ' + step), say('at-worst', { so_bad, of })], '', {
+      title: say('severity.' + step),
+    });
   const at = designs.indexOf(design);
   return make('th', [
     make('a', called(design), '', { href: `#d${at}`, title: design }),
-    worst
-      ? make('small', [make('i', '', 'is ' + worst), say('at-worst', { so_bad, of })], '', {
-          title: say('severity.' + worst),
-        })
-      : null,
+    worst ? count(worst, so_bad) : null,
+    lasting && worst !== 'lasting' ? count('lasting', lasting) : null,
   ]);
 }
 

@@ -9,14 +9,26 @@ function answer() {
     ['damages', ['damage']],
   ];
   const line = ([key, steps]) => {
-    const found = data.standings.filter(one => steps.includes(one.worst));
+    const is = (one, step) => one.worst === step || (step === 'lasting' && 0 < one.lasting);
+    const found = data.standings.filter(one => steps.some(step => is(one, step)));
     if (!found.length) return null;
-    const worst = steps.findLast(step => found.some(one => one.worst === step));
-    const names = found.map(one => make('b', called(one.architecture)));
-    const list = names.flatMap((name, n) => (n ? [say('comma'), name] : [name]));
+    const worst = steps.findLast(step => found.some(one => is(one, step)));
+    const all = 2 < found.length && found.length === designs.length;
+    const names = all ? [say('every-design')] : found.map(one => called(one.architecture));
+    const list = names.flatMap((name, n) => [n ? say('comma') : null, make('b', name)]);
     return make('li', [make('i', '', 'is ' + worst), make('span', [say(key), list])]);
   };
-  return make('ul', [lethal(), groups.map(line)], 'answer');
+  return make('ul', [advised(), lethal(), groups.map(line)], 'answer');
+}
+
+/** What the choice further down comes to. */
+function advised() {
+  if (designs.length < 2) return null;
+  return (decision?.advice ?? []).map(({ why, architecture }) => {
+    const name = make('a', make('b', called(architecture)), '', { href: '#choice' });
+    const text = make('span', [say('why.' + why), say('colon'), name]);
+    return make('li', [make('i', '', 'is seconds'), text]);
+  });
 }
 
 /** What cannot work as it is configured, whatever strikes. */

@@ -213,7 +213,7 @@ impl<C: TableCalls> TableClient<C> {
                 return self.end_audit(ctx);
             }
         };
-        for (name, _) in rows.iter().filter(|(_, content)| *content == TableName::WITHOUT_DATA) {
+        for (name, _) in rows.iter().filter(|(_, content)| *content == TableName::HALF) {
             let op = OpId(u64::from(name.database) << COUNT_BITS | u64::from(name.table));
             ctx.note(Fact::Found { service: self.service, op, parts: 1, of: 2 });
         }

@@ -34,8 +34,8 @@ pub(super) struct Inserts {
     ended: Option<Called>,
 }
 
-/// What the Metastore has, as far as both answers go; who has no file says so. And how
-/// many have none, and how many files are nobody's.
+/// What either store has, as far as both answers go; what only one has says so. And how many
+/// partitions have no file, and how many files no partition.
 fn compare((mut partitions, more): Page, (mut files, more_files): Page) -> (Page, [u64; 2]) {
     if let (true, Some((last, _))) = (more_files, files.last()) {
         partitions.retain(|(name, _)| name <= last);
@@ -48,13 +48,14 @@ fn compare((mut partitions, more): Page, (mut files, more_files): Page) -> (Page
     for (name, content) in &mut partitions {
         let file = files.binary_search_by_key(name, |(file, _)| *file);
         if file.is_err() {
-            *content = TableName::WITHOUT_DATA;
+            *content = TableName::HALF;
             without += 1;
         }
     }
-    let with = partitions.len() as u64 - without;
-    let nobodys = files.len() as u64 - with;
-    ((partitions, more), [without, nobodys])
+    files.retain(|(file, _)| partitions.binary_search_by_key(file, |(name, _)| *name).is_err());
+    partitions.extend(files.iter().map(|(name, _)| (*name, TableName::HALF)));
+    partitions.sort_unstable();
+    ((partitions, more), [without, files.len() as u64])
 }
 
 impl Inserts {
@@ -116,14 +117,15 @@ mod tests {
     }
 
     #[test]
-    fn a_partition_without_its_file_does_not_count_as_there() {
+    fn neither_a_partition_nor_its_file_counts_without_the_other() {
         let partitions = (vec![(name(1), 11), (name(2), 12), (name(4), 14)], false);
         let (both, halves) = compare(partitions, (vec![(name(1), 11), (name(3), 13)], true));
         assert_eq!(
             (both, halves),
-            ((vec![(name(1), 11), (name(2), TableName::WITHOUT_DATA)], true), [1, 0])
+            ((vec![(name(1), 11), (name(2), TableName::HALF)], true), [1, 0])
         );
         let files = vec![(name(1), 11), (name(3), 13)];
-        assert_eq!(compare((vec![(name(1), 11)], false), (files, false)).1, [0, 1]);
+        let (both, halves) = compare((vec![(name(1), 11)], false), (files, false));
+        assert_eq!((both.0, halves), (vec![(name(1), 11), (name(3), TableName::HALF)], [0, 1]));
     }
 }
