@@ -30,6 +30,8 @@ pub struct Choice {
     pub bill: Bill,
     /// Another design is as good in all of these, and better in one.
     pub beaten: bool,
+    /// Some service was not seen to come back, or some writes could not be looked for.
+    is_open: bool,
     /// What each disaster contributes to time without service and writes lost.
     parts: BTreeMap<String, SimDuration>,
 }
@@ -114,7 +116,7 @@ impl Choice {
     /// What users miss in a year: time without service, and time whose writes are gone. What was
     /// not seen to come back misses more than anything that was, however soon its runs ended.
     fn missed(&self) -> (bool, SimDuration) {
-        (self.away_at_least, self.away + self.lost)
+        (self.is_open, self.away + self.lost)
     }
 
     /// Under which rates of a single disaster another one would draw level.
@@ -140,7 +142,7 @@ impl Choice {
             [one.away.as_nanos(), one.lost.as_nanos(), one.split_brains, one.bill.a_year]
         };
         let pairs = all(self).into_iter().zip(all(other));
-        let as_good = !self.away_at_least && pairs.clone().all(|(one, another)| one <= another);
+        let as_good = !self.is_open && pairs.clone().all(|(one, another)| one <= another);
         as_good && pairs.into_iter().any(|(one, another)| one < another)
     }
 }
@@ -188,6 +190,7 @@ pub fn decide(
             split_brains: split_brains(comparison, offer.architecture),
             bill: offer.bill,
             beaten: false,
+            is_open: shared.iter().any(|year| year.at_least || year.unaudited),
             parts,
         });
     }
@@ -237,7 +240,7 @@ pub fn decide(
             parts.map(|(disaster, _, _)| (year.service.clone(), disaster.clone()))
         });
         let stays_away = stays_away.collect();
-        let rivals = sound().filter(|other| why == Why::Best && !other.away_at_least);
+        let rivals = sound().filter(|other| why == Why::Best && !other.is_open);
         let unless = rivals.flat_map(|other| choice.unless(other)).min_by_key(|one| one.tenths);
         Some(Advice { why, architecture, mostly, look, stays_away, unless })
     });
@@ -271,7 +274,7 @@ mod tests {
         for one in &found.choices {
             let others = found.choices.iter().filter(|other| *other != one);
             let mut no_worse = others.filter(|other| {
-                !other.away_at_least
+                !other.is_open
                     && other.away <= one.away
                     && other.lost <= one.lost
                     && other.split_brains <= one.split_brains
@@ -305,6 +308,7 @@ mod tests {
             split_brains: 0,
             bill: Bill::default(),
             beaten: false,
+            is_open: false,
             parts: parts.map(|(name, s)| (name.to_owned(), SimDuration::from_secs(s))).into(),
         }
     }
@@ -323,7 +327,7 @@ mod tests {
     fn what_never_came_back_beats_nothing_because_its_runs_ended() {
         let (burnt, slow) = (costing("burnt", [0, 10]), costing("slow", [0, 90]));
         assert!(burnt.beats(&slow));
-        let burnt = Choice { away_at_least: true, ..burnt };
+        let burnt = Choice { is_open: true, ..burnt };
         assert!(!burnt.beats(&slow) && slow.missed() < burnt.missed());
     }
 }

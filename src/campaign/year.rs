@@ -37,8 +37,10 @@ pub struct Year {
     pub mostly: String,
     /// Acknowledged writes of so long are lost in a mean year.
     pub lost: SimDuration,
-    /// Or more: some run's audit could not look at everything.
+    /// Or more: all that a run had written is gone, or its audit could not look at everything.
     pub lost_at_least: bool,
+    /// The latter.
+    pub unaudited: bool,
     /// What each disaster that has a rate contributes to both together, and whether some run of it
     /// ended before the service was back.
     pub parts: Vec<(String, SimDuration, bool)>,
@@ -89,7 +91,7 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
 
     let year = |(architecture, service): (&str, &str)| {
         let (mut away, mut squares, mut parts) = (0.0, 0.0, Vec::new());
-        let (mut lost, mut lost_at_least) = (0.0, false);
+        let (mut lost, mut lost_at_least, mut unaudited) = (0.0, false, false);
         let (mut most, mut strikes) = ((0.0, ""), Vec::new());
         for (cell, records, every) in struck().filter(|of| of.0.architecture == architecture) {
             let runs = records.iter().flat_map(|record| &record.services);
@@ -110,7 +112,8 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             lost += rate * age;
             let stays_away = runs.iter().any(|one| one.measure.rto.censored());
             parts.push((cell.disaster.clone(), span(rate * (mean + age)), stays_away));
-            lost_at_least |= losses.iter().any(|loss| loss.rpo.is_none() || loss.rpo_at_least);
+            lost_at_least |= losses.iter().any(|loss| loss.rpo_at_least);
+            unaudited |= losses.iter().any(|loss| loss.rpo.is_none());
         }
         Year {
             architecture: architecture.to_string(),
@@ -121,7 +124,8 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             at_least: parts.iter().any(|(_, _, stays_away)| *stays_away),
             mostly: most.1.to_string(),
             lost: span(lost),
-            lost_at_least,
+            lost_at_least: lost_at_least || unaudited,
+            unaudited,
             parts,
         }
     };

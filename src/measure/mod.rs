@@ -208,6 +208,8 @@ impl Measures {
             if let Some(tracker) = self.resource(resource) {
                 tracker.formatted();
             }
+        } else if let Fact::Started { intact: false } = *fact {
+            self.resources.iter_mut().for_each(|tracker| tracker.has_forgotten(entry.by));
         } else if let Fact::Led { resource, to } = *fact {
             if let Some(tracker) = self.resource(resource) {
                 tracker.led(&Stamped { by: to, ..*entry });

@@ -92,7 +92,7 @@ impl Tracker {
     pub(super) fn claimed(&mut self, entry: &Stamped, role: Role, term: Term) {
         let is_overtaken = self.claims.iter().any(|claim| Some(term) < claim.term);
         let is_former = |claim: &Claim| (claim.by, claim.term) == (entry.by, Some(term));
-        let former = self.claims.iter().position(is_former).filter(|_| is_overtaken);
+        let former = self.claims.iter().position(is_former);
         if let Some(former) = former {
             self.claims[former].returned = Some(entry.event);
             self.count_errant(entry);
@@ -101,11 +101,24 @@ impl Tracker {
             Role::Active | Role::Leader => {}
             Role::Standby | Role::Follower | Role::Controller => return,
         }
-        match former.map(|former| &mut self.claims[former]) {
-            Some(claim) => (claim.held, claim.event) = (true, entry.event),
+        match former {
+            Some(former) => {
+                (self.claims[former].held, self.claims[former].event) = (true, entry.event);
+                if !is_overtaken {
+                    self.claims[former..].rotate_left(1);
+                    self.undecided.clear();
+                }
+            }
             None => self.holds(entry, role, Some(term)),
         }
         self.believe(entry, role);
+    }
+
+    /// A process has started without all that it had stored.
+    pub(super) fn has_forgotten(&mut self, by: ProcessId) {
+        for claim in self.claims.iter_mut().filter(|claim| claim.by == by) {
+            claim.acknowledged_last = None;
+        }
     }
 
     /// Terms and positions are counted anew.
@@ -260,6 +273,7 @@ mod tests {
         /// In this role, under the term that it claimed in that second.
         Returns(Role, u64),
         Dies,
+        IsWiped,
         Reads,
         Acks(u64),
         Collides(u64),
@@ -275,6 +289,7 @@ mod tests {
             match did {
                 Did::Claims => tracker.claimed(&entry, Role::Active, Term(*second)),
                 Did::Returns(role, term) => tracker.claimed(&entry, *role, Term(*term)),
+                Did::IsWiped => tracker.has_forgotten(*by),
                 Did::Dies => tracker.lost(&entry, Role::Active),
                 Did::Reads => tracker.served(&entry),
                 Did::Acks(position) => tracker.acknowledged(&entry, Position(*position)),
@@ -363,7 +378,7 @@ mod tests {
 
     #[test]
     fn who_returns_with_errant_writes_is_grade_three() {
-        use Did::{Acks, Claims, Dies, Returns};
+        use Did::{Acks, Claims, Dies, IsWiped, Returns};
         let after = |rest: Vec<(u64, ProcessId, Did)>| {
             let before = [(1, NN1, Claims), (2, NN1, Acks(8)), (3, NN1, Dies), (4, NN2, Claims)];
             let found = judge(&before.into_iter().chain(rest).collect::<Vec<_>>());
@@ -375,6 +390,11 @@ mod tests {
         assert_eq!(after(vec![(5, NN2, Acks(8)), (6, NN1, Returns(Role::Active, 1))]).1, 1);
         assert_eq!(after(vec![(5, NN2, Acks(6))]).0, 0, "who stays away has lost them");
         assert_eq!(after(vec![(5, NN2, Acks(9)), back(6)]).0, 0, "its successor has all");
+        assert_eq!(after(vec![(5, NN2, Acks(6)), (6, NN1, IsWiped), back(7)]).0, 0);
+        let restarts = (7, NN2, Returns(Role::Active, 4));
+        let restarted =
+            vec![(5, NN2, Acks(6)), (6, NN2, Dies), restarts, (8, NN2, Acks(9)), back(9)];
+        assert_eq!(after(restarted), (3, 3, Some(t(9))));
         let copied_anew = (6, NN1, Returns(Role::Standby, 0));
         assert_eq!(after(vec![(5, NN2, Acks(6)), copied_anew]).0, 0);
     }

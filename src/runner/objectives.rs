@@ -3,7 +3,8 @@
 //! A bound on each run is held against every run by itself. A bound on a statistic is *decided* by
 //! its 95 % interval: kept if all of that lies in the bound, missed if none of it does, else open.
 //! Who asks about some seeds and not about the design, a single run or a test, takes the statistic
-//! of these as it is. What was not measured is open, and so is a loss that nobody could look for.
+//! of these as it is. What was not measured is open, and so is a count of writes that nobody could
+//! look for; a span that was not seen to end, an RPO as well, is longer than any.
 //!
 //! Here: a measure's value in a record, statistics over records.
 //! Never here: the definition of a measure.
@@ -21,6 +22,9 @@ use crate::scenario::model::{Bound, Measure, Objective, Statistic};
 
 /// The name under which a missed objective is a violation.
 pub const PROPERTY: &str = "objective";
+
+/// Fewer runs may all be alike by chance, and their interval has no width.
+const MEAN_RUNS_MIN: usize = 30;
 
 /// What a scenario asks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -146,10 +150,8 @@ fn side(bound: Bound, value: Option<u64>) -> Ordering {
 /// Whether the quantile of these sorted values is known to lie on its side of a bound.
 fn is_quantile_sure(sorted: &[Option<u64>], level: Level, bound: Bound) -> bool {
     let sides: Vec<Ordering> = sorted.iter().map(|value| side(bound, *value)).collect();
-    match quantile(&sides, level) {
-        Some(found) => found.lower == found.upper,
-        None => is_beyond(sides.len(), level, sides.iter().filter(|side| side.is_gt()).count()),
-    }
+    quantile(&sides, level).is_some_and(|found| found.lower == found.upper)
+        || is_beyond(sides.len(), level, sides.iter().filter(|side| side.is_gt()).count())
 }
 
 /// The mean, and whether it is known to lie on its side of a bound.
@@ -168,7 +170,8 @@ fn mean(values: &[Option<u64>], bound: Bound) -> (Option<u64>, bool) {
     let floats: Vec<f64> = values.iter().map(|value| *value as f64).collect();
     let width = Mean::of(&floats).give_or_take as u64;
     let [lower, upper] = [mean.saturating_sub(width), mean.saturating_add(width)];
-    (Some(mean), 1 < values.len() && side(bound, Some(lower)) == side(bound, Some(upper)))
+    let is_sure = side(bound, Some(lower)) == side(bound, Some(upper));
+    (Some(mean), is_sure && MEAN_RUNS_MIN <= values.len())
 }
 
 /// Spans in nanoseconds; inner `None`: longer than was seen. Outer: not measured in this run.
@@ -287,7 +290,8 @@ mod tests {
         assert_eq!(judge(objective(Measure::Rto, Statistic::Mean, u64::MAX), &runs), (1, 0));
     }
 
-    /// Runs of 1 to 100 s: the median lies between 41 and 61 s, the mean between 44.7 and 56.3 s.
+    /// Runs of 1 to 100 s: the median lies above 41 s and at most at 61 s, the mean between 44.7
+    /// and 56.3 s.
     #[test]
     fn a_bound_within_the_interval_is_neither_kept_nor_missed() {
         let runs: Vec<_> =
@@ -296,10 +300,11 @@ mod tests {
             judge(objective(Measure::Rto, statistic, s * 1_000_000_000), runs)
         };
         let [missed, open, kept] = [(1, 0), (0, 1), (0, 0)];
-        let median = [40, 41, 60, 61].map(|s| within(Statistic::Quantile(500), &runs, s));
+        let median = [41, 42, 60, 61].map(|s| within(Statistic::Quantile(500), &runs, s));
         assert_eq!(median, [missed, open, open, kept]);
         let mean = [44, 45, 56, 57].map(|s| within(Statistic::Mean, &runs, s));
         assert_eq!(mean, [missed, open, open, kept]);
+        assert_eq!(within(Statistic::Mean, &runs[..29], 100), open);
         let of_twenty = [16, 17].map(|s| within(Statistic::Quantile(950), &runs[..20], s));
         assert_eq!(of_twenty, [missed, open]);
     }

@@ -92,7 +92,7 @@ fn statistic(suffix: &str) -> Option<Statistic> {
             let fits =
                 (2..=3).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit());
             let thousandths: u32 = format!("{digits:0<3}").parse().ok()?;
-            (fits && thousandths > 0).then_some(Statistic::Quantile(thousandths))
+            (fits && thousandths > 0 && digits != "100").then_some(Statistic::Quantile(thousandths))
         }
     }
 }
@@ -160,6 +160,7 @@ mod tests {
     fn nonsense_is_refused_with_the_nearest_word() {
         assert_eq!(read("rt0 < 1s").unwrap_err().hint.unwrap(), "did you mean \"rto\"?");
         assert_eq!(read("rto < 0").unwrap_err().claim, "nothing can be < 0");
+        assert!(read("rto_p100 < 1s").is_err(), "it would be p10.0");
         assert_eq!(read("rto_p9 < 1s").unwrap_err().claim, "unknown statistic \"p9\"");
         assert!(read("rto 5s").is_err() && read("lost_acked < 5s").is_err());
     }

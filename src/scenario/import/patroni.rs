@@ -48,8 +48,9 @@ pub(super) fn add(
     }
     if cluster.count(ZOOKEEPER) == 0 {
         let hosts = table.hosts(used(lines, LOCKS).flat_map(|line| {
-            let addresses =
-                line.value.split(',').map(|one| one.trim_matches(['[', ']', ' ', '\'', '"']));
+            let listed = line.value.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+            let addresses = listed.unwrap_or(&line.value).split(',');
+            let addresses = addresses.map(|one| one.trim_matches([' ', '\'', '"']));
             addresses.filter(|one| !one.is_empty()).map(|one| (host_and_port(one).0, line.place))
         }))?;
         hosts.iter().for_each(|host| cluster.run(host, Run::of(ZOOKEEPER)));

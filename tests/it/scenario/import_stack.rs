@@ -290,6 +290,14 @@ fn members_of_patroni_are_the_databases() {
 }
 
 #[test]
+fn patronis_lock_may_lie_at_addresses_in_brackets() {
+    let locks = "zookeeper: { hosts: ['[fd00::1]:2181', '[fd00::2]:2181', '[fd00::3]:2181'] }";
+    let member = format!("{locks}\npostgresql: {{ connect_address: 'pg1:5432' }}\n");
+    let (_, scenario) = import_files(&[("1.yml", &member)]).expect("it can be read");
+    assert_eq!(placed(&scenario).iter().filter(|one| one.starts_with("zookeeper ")).count(), 3);
+}
+
+#[test]
 fn orchestrators_file_brings_who_promotes() {
     let manager = r#"{ "InstancePollSeconds": 3, "RecoverMasterClusterFilters": ["*"],
         "MySQLTopologyPassword": "hush" }"#;
