@@ -27,8 +27,8 @@ use hadr::engine::config::{KeySpec, Profile, ReadAs, Suffix, Unit};
 use hadr::engine::{SimDuration, World};
 use hadr::history::{NoteName, Role};
 use hadr::systems::{
-    Builder, ClientSpec, Difficulty, KeySection, MarkSpec, NoteSpec, PlantSpec, Registry, RoleSpec,
-    SelectorSpec, ServiceSpec, System, Who,
+    Builder, ClientSpec, Difficulty, InterfaceSpec, KeySection, MarkSpec, NoteSpec, PlantSpec,
+    Registry, RoleSpec, SelectorSpec, ServiceSpec, System, Who,
 };
 use words::{Word, Words};
 
@@ -86,7 +86,15 @@ pub(crate) const MINE: System = System {
             )
         },
     ]],
-    interfaces: &[],
+    // A search loses and delays single messages of the kinds that are named here.
+    interfaces: &[&[InterfaceSpec {
+        name: "Lease",
+        kinds: &[
+            "lease", "granted", "held", "store", "stored", "fenced", "write", "read", "done",
+            "not-mine",
+        ],
+        meaning: "clients with servers, and these with the keeper",
+    }]],
     sections: &[KeySection {
         name: "lease",
         family: "lease",

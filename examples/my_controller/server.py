@@ -10,6 +10,7 @@ import json
 import sys
 
 PORT = 7100
+STANDBY = {"resource": "lease", "role": "standby", "term": 0}
 
 
 def send(conn, message):
@@ -29,7 +30,7 @@ class Server:
         self.callers = {}  # whom to answer when the keeper has looked
 
     def started(self, _now, _told):
-        return [{"listen": {"port": PORT}}, *self.connect()]
+        return [{"listen": {"port": PORT}}, {"claimed": STANDBY}, *self.connect()]
 
     def connect(self):
         connect = {"to": self.keeper, "port": PORT, "conn": "keeper"}
@@ -55,7 +56,8 @@ class Server:
         if self.token is None:
             return []
         token, self.token = self.token, None
-        return [{"lost": {"resource": "lease", "role": "active", "term": token}}]
+        lost = {"resource": "lease", "role": "active", "term": token}
+        return [{"lost": lost}, {"claimed": STANDBY}]
 
     def granted(self, now, asked, token, entries):
         left = asked + self.span - now
@@ -66,6 +68,7 @@ class Server:
             self.token = token
             if entries:
                 done.append({"restored": {"resource": "lease", "position": entries - 1}})
+            done.append({"lost": STANDBY})
             done.append({"claimed": {"resource": "lease", "role": "active", "term": token}})
             done.append({"term-begun": {"resource": "lease", "term": token}})
         return done

@@ -60,6 +60,7 @@ impl Server {
             // There is one log: who is told its end has all of it.
             ctx.note(Fact::Restored { resource, position: Position(last) });
         }
+        ctx.note(Fact::RoleLost { resource, role: Role::Standby, term: Term(0) });
         ctx.note(Fact::RoleClaimed { resource, role: Role::Active, term });
         ctx.note(Fact::TermBegun { resource, term });
     }
@@ -68,7 +69,13 @@ impl Server {
         if let Some(token) = self.token.take() {
             let (resource, term) = (self.log, Term(token));
             ctx.note(Fact::RoleLost { resource, role: Role::Active, term });
+            self.stand_by(ctx);
         }
+    }
+
+    /// Who has held a role and holds none is taken to be stuck (`process/rejoins`).
+    fn stand_by(&self, ctx: &mut Ctx<'_>) {
+        ctx.note(Fact::RoleClaimed { resource: self.log, role: Role::Standby, term: Term(0) });
     }
 
     fn answer(&mut self, op: OpId, word: Word, ctx: &mut Ctx<'_>) {
@@ -119,6 +126,7 @@ impl Process for Server {
         match input {
             Input::Started => {
                 ctx.listen::<Words>(PORT);
+                self.stand_by(ctx);
                 self.ask(ctx);
             }
             Input::Timer(Tag { kind: ASK, .. }) => self.ask(ctx),

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::Outcome;
-use super::common::{print, write_file};
+use super::common::{complain, write_file};
 use crate::report::pretty;
 use crate::report::told::{Told, annotations, junit, sarif, summary};
 
@@ -37,7 +37,8 @@ impl CiArgs {
             write_file(path, pretty(&sarif(all)))?;
         }
         if std::env::var_os("GITHUB_ACTIONS").is_some() {
-            print(&annotations(all));
+            // The runner reads both streams, and the other one may be JSON.
+            annotations(all).lines().for_each(complain);
         }
         if let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY") {
             let file = std::fs::OpenOptions::new().append(true).create(true).open(path);

@@ -297,6 +297,10 @@ impl CompareArgs {
     /// Whether a design does worse than the baseline.
     fn judge(&self, summary: &Summary) -> Outcome {
         let judged = worse::judge(summary, &self.fail_if_worse);
+        if judged.is_empty() && !self.fail_if_worse.is_empty() {
+            complain("not decided: nothing was measured of both the baseline and another design");
+            return Err(Failure::Status(3));
+        }
         let told = judged.iter().map(|one| {
             let is_bad = one.worse != Some(false);
             Told {
@@ -344,6 +348,11 @@ pub(super) fn models(registry: &Registry) -> BTreeMap<String, String> {
 pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     args.folder.prices()?; // a mistake there is told before hours are spent
     let grid = args.grid(&registry)?;
+    if grid.scenarios.iter().all(Option::is_none) {
+        let why = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());
+        let why = why.unwrap_or_default();
+        return Err(Failure::BadInput(format!("no disaster can strike any design: {why}")));
+    }
     let judged = args.fail_if_worse.iter().map(|one| format!(" --fail-if-worse {}", one.name()));
     let campaign = Campaign {
         command: args.reproduce() + &judged.collect::<String>(),

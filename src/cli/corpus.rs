@@ -10,6 +10,7 @@ use super::ci::CiArgs;
 use super::common::{SetArgs, complain, print, read_scenario};
 use super::which::WhichRun;
 use super::{Failure, Outcome, compare};
+use crate::faults::Kind;
 use crate::report::run_json::hex;
 use crate::report::told::Told;
 use crate::runner::{Record, Watch};
@@ -39,13 +40,13 @@ pub(super) fn judge(path: &str, ci: &CiArgs, registry: &Registry) -> Outcome {
         all.push(told);
     }
     ci.tell(&all)?;
-    match all.iter().filter(|told| told.property.is_some()).count() {
-        0 => Ok(()),
-        unexpected => {
-            complain(&format!("{unexpected} of {} are not as their files expect", files.len()));
-            Err(Failure::Status(1))
-        }
+    let unexpected: Vec<&str> = all.iter().filter_map(|told| told.property.as_deref()).collect();
+    if unexpected.is_empty() {
+        return Ok(());
     }
+    complain(&format!("{} of {} are not as their files expect", unexpected.len(), files.len()));
+    let only_doubts = unexpected.iter().all(|property| *property == Told::INCONCLUSIVE);
+    Err(Failure::Status(if only_doubts { 3 } else { 1 }))
 }
 
 fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
@@ -74,27 +75,42 @@ fn one(file: &str, registry: &Registry) -> Result<Told, Failure> {
     let scenario_file = file.to_string();
     let which = WhichRun { scenario: scenario_file, ..WhichRun::default() };
     let record = which.simulate(registry.clone(), Watch::default())?.record;
-    let breaks = record.violations.iter().any(|found| found.property == finding.property);
-    let claim = format!("{}; {}", outcome(finding, breaks), changes(finding, &record, registry));
-    let unexpected = breaks != is_to_break(&scenario);
+    let (unexpected, outcome) = outcome(finding, &record, &scenario);
     Ok(Told {
         name: scenario.name.clone(),
         file: file.to_string(),
         line: 1,
-        property: unexpected.then(|| finding.property.clone()),
-        claim,
+        property: unexpected.map(str::to_string),
+        claim: format!("{outcome}; {}", changes(finding, &record, registry)),
         reproduce: format!("hadr replay {file}"),
         fingerprint: hex(record.history_digest),
     })
 }
 
-fn is_to_break(scenario: &Scenario) -> bool {
-    scenario.expect.verdict == Some(ExpectedVerdict::Violated)
-}
-
-fn outcome(finding: &Finding, breaks: bool) -> String {
-    let how = if breaks { "breaks" } else { "holds" };
-    format!("{} {how}", finding.property)
+/// What is not as expected, and what happened. A mended design may leave some faults without the
+/// step that they waited for; where none strikes, nothing was tried.
+fn outcome<'a>(
+    finding: &'a Finding,
+    record: &'a Record,
+    scenario: &Scenario,
+) -> (Option<&'a str>, String) {
+    let own = finding.property.as_str();
+    let broken = || record.violations.iter().map(|found| found.property);
+    let plan = scenario.faults.iter().zip(&record.faults);
+    let injuries = plan.filter(|(fault, _)| !fault.brings_up() && fault.kind != Kind::Supervise);
+    let struck: Vec<bool> = injuries.map(|(_, fate)| fate.at.is_some()).collect();
+    let is_to_break = scenario.expect.verdict == Some(ExpectedVerdict::Violated);
+    match broken().next() {
+        _ if broken().any(|property| property == own) => {
+            ((!is_to_break).then_some(own), format!("{own} breaks"))
+        }
+        _ if is_to_break => (Some(own), format!("{own} holds")),
+        Some(other) => (Some(other), format!("{other} breaks in place of {own}")),
+        None if struck.contains(&false) && !struck.contains(&true) => {
+            (Some(Told::INCONCLUSIVE), "none of its faults strikes any more".to_string())
+        }
+        None => (None, format!("{own} holds")),
+    }
 }
 
 /// Whether it is the run that was stored; if not, which model moved.

@@ -75,6 +75,7 @@ const FAULTS: &[(&str, &str)] = &[
     ("freeze", "a host's virtual machine does not run"),
     ("power-loss", "a host ends without a word; what was not synced is lost"),
     ("silence", "all packets of a host are dropped; its processes go on"),
+    ("new-address", "a host comes back at another address: whoever knows the old one asks in vain"),
     ("cut", "packets between the target and others are dropped, one way or both"),
     ("flap", "a cut that comes and goes"),
     ("swizzle", "hosts are cut off one by one in a drawn order, and connected in another"),
@@ -95,6 +96,7 @@ const FAULTS: &[(&str, &str)] = &[
     ("restart", "processes are taken down and started one after the other"),
     ("clock-jump", "a host's wall clock is set forward or back"),
     ("clock-drift", "a host's clocks run faster or slower"),
+    ("supervise", "somebody looks after the daemons: whichever is down is started"),
     ("admin", "an operator gives a command"),
     ("restore", "a process starts from a copy of another's files, or from an old one of its own"),
 ];

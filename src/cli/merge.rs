@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser};
 
+use super::ci::CiArgs;
 use super::common::{OutputArgs, unquoted};
 use super::compare::FolderArgs;
 use super::files::Disk;
@@ -31,6 +32,9 @@ pub(super) struct MergeArgs {
 
     #[command(flatten)]
     folder: FolderArgs,
+
+    #[command(flatten)]
+    ci: CiArgs,
 
     #[command(flatten)]
     output: OutputArgs,
@@ -73,16 +77,18 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
         Failure::BadInput(format!("{first}: line 1: it is of no campaign of this version"));
     let words = asked["command"].as_str().and_then(unquoted).unwrap_or_default();
     let Ok(Cli { mut command }) = Cli::try_parse_from(words) else { return Err(unknown) };
-    let MergeArgs { folder, output, .. } = args;
+    let MergeArgs { folder, ci, output, .. } = args;
     if let Command::Compare(asked) = &mut command {
         let prices = folder.prices.clone().or(asked.folder.prices.take());
         (asked.parts.merged, asked.folder, asked.output) =
             (shards, FolderArgs { prices, ..folder }, output);
+        asked.ci = ci;
     } else if let Command::Sweep(asked) = &mut command {
         (asked.parts.merged, asked.out, asked.style) = (shards, folder.out, output.style);
     } else if let Command::Years(asked) = &mut command {
         (asked.parts.merged, asked.out, asked.output) = (shards, folder.out, output);
     } else if let Command::Fuzz(asked) = &mut command {
+        asked.ci = ci;
         (asked.parts.merged, asked.out, asked.output) = (shards, folder.out, output);
     } else {
         return Err(unknown);

@@ -30,6 +30,11 @@ pub struct Told {
     pub fingerprint: String,
 }
 
+impl Told {
+    /// In place of a property: nothing broke, and too little was seen.
+    pub const INCONCLUSIVE: &str = "inconclusive";
+}
+
 /// GitHub shows ten annotations of a step; five leave room for others'.
 const ANNOTATIONS: usize = 5;
 

@@ -17,6 +17,7 @@ mod fidelity;
 mod field;
 mod footprint;
 mod fuzz;
+mod gates;
 mod html;
 mod impala;
 mod keys;

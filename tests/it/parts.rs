@@ -15,7 +15,12 @@ fn whole_and_merged_agree(folder: &Folder, command: &str, file: Option<&str>) ->
     let result = |command: &str| {
         let told =
             outcome(&format!("{command} --out {}", path("out")).split(' ').collect::<Vec<_>>());
-        let written = file.map(|file| folder.read(&format!("out/{file}")));
+        let written = file.map(|begins| {
+            let all = std::fs::read_dir(path("out")).expect("it was made").flatten();
+            let mut names = all.map(|entry| entry.file_name().to_string_lossy().into_owned());
+            let name = names.find(|name| name.starts_with(begins)).expect("it was written");
+            folder.read(&format!("out/{name}"))
+        });
         let _none = std::fs::remove_dir_all(path("out"));
         (told, written)
     };
@@ -62,8 +67,8 @@ fn a_search_with_and_without_a_finding() {
     );
     // Each has a finding that is not of the first leg.
     for (more, file) in [
-        ("--runs 96 --plant HDFS-3891", "role-standby-outlives.toml"),
-        ("--runs 64 --plant HDFS-2634 --keep-going", "log-complete.toml"),
+        ("--runs 96 --plant HDFS-3891", "role-standby-outlives-"),
+        ("--runs 64 --plant HDFS-2634 --keep-going", "log-complete-"),
     ] {
         whole_and_merged_agree(&folder, &format!("{search} {more}"), Some(file));
     }

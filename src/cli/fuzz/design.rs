@@ -10,10 +10,12 @@ use std::sync::atomic::Ordering;
 
 use super::super::Failure;
 use super::super::common::{SetArgs, complain, read_scenario};
+use super::super::which::check_plants;
 use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Search, Searched};
 use crate::campaign::pool::{Panicked, Pool};
-use crate::faults::Fault;
+use crate::engine::time::SimDuration;
+use crate::faults::{Fault, Kind};
 use crate::runner::{Session, Watch};
 use crate::scenario::{Scenario, Vocabulary};
 use crate::systems::Registry;
@@ -55,7 +57,44 @@ impl Manner {
     }
 }
 
+/// What is stuck shows only when its grace is over: twenty minutes after the last heal at most.
+const HORIZON_MIN: SimDuration = SimDuration::from_secs(1_500);
+const HORIZON: &str = "run.horizon=";
+
 impl Design {
+    /// With a horizon that is far enough, unless one is set.
+    pub(super) fn open(
+        (file, set): (&str, SetArgs),
+        plants: &[String],
+        registry: Registry,
+        reproduce: String,
+    ) -> Result<Design, Failure> {
+        check_plants(plants, &registry)?;
+        let (words, registry) = (Vocabulary::of(&registry), Arc::new(registry));
+        let (file, plants) = (file.to_string(), plants.to_vec());
+        let mut design = Design { file, set, plants, registry, words, reproduce };
+        let is_set = design.set.sets.iter().any(|set| set.starts_with(HORIZON));
+        if !is_set && design.read(&[])?.run.horizon < HORIZON_MIN {
+            design.set.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
+        }
+        Ok(design)
+    }
+
+    /// Why it says little if a search has found nothing.
+    pub(super) fn doubt(&self, searched: &Searched) -> Result<Option<&'static str>, Failure> {
+        let scenario = self.read(&[])?;
+        let doubts = [
+            (scenario.loads.is_empty(), "the design has no workload: nobody could miss it"),
+            (searched.hits.keys().all(|hit| hit.kind == Kind::Supervise.name()), "no fault struck"),
+            (searched.runs < 2 * searched.given_up, "most runs went in circles"),
+            (
+                scenario.run.horizon < HORIZON_MIN,
+                "what stays away shows only with a horizon of 25m",
+            ),
+        ];
+        Ok(doubts.into_iter().find_map(|(is_so, why)| is_so.then_some(why)))
+    }
+
     /// With more set over it, and the clock without jitter.
     pub(super) fn read(&self, sets: &[String]) -> Result<Scenario, Failure> {
         let mut all = self.set.clone();
@@ -98,7 +137,8 @@ impl Design {
         let bad = |why| Failure::BadInput(format!("{}: {why}", self.file));
         let census = session.map_err(bad)?.finish().census;
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
-        for row in census {
+        // A finding has to name them: those of an interface that nobody has registered stay out.
+        for row in census.into_iter().filter(|row| self.words.messages.contains(&row.kind)) {
             *counts.entry(row.kind).or_default() += row.count;
         }
         let tickets = |(kind, count): (String, u64)| {

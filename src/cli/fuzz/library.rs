@@ -12,14 +12,12 @@
 
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::design::{Design, LEG_RUNS, Manner};
 use crate::campaign::pool::Pool;
 use crate::cli::Failure;
 use crate::cli::common::SetArgs;
-use crate::scenario::Vocabulary;
 use crate::systems::{Registry, System};
 
 /// A search that has not begun.
@@ -46,6 +44,8 @@ pub enum Finding {
         /// The smallest plan that does it, as a scenario for `hadr run` and `hadr replay`.
         file: PathBuf,
     },
+    /// Nothing was found, and why that says little.
+    Inconclusive(String),
     /// The scenario cannot be read or built.
     BadInput(String),
 }
@@ -105,19 +105,15 @@ impl Fuzz {
     /// Searches; the smallest finding is written to its file.
     ///
     /// # Errors
-    /// The first finding, or what is wrong with the scenario.
+    /// The first finding, why none says little, or what is wrong with the scenario.
     ///
     /// # Panics
     /// If a run panics.
     pub fn check(&self) -> Result<(), Finding> {
-        let design = Design {
-            file: self.file.clone(),
-            set: SetArgs { sets: self.sets.clone() },
-            plants: self.plants.clone(),
-            words: Vocabulary::of(&self.registry),
-            registry: Arc::new(self.registry.clone()),
-            reproduce: format!("a test of {}, root {}", self.file, self.root),
-        };
+        let scenario = (self.file.as_str(), SetArgs { sets: self.sets.clone() });
+        let reproduce = format!("a test of {}, root {}", self.file, self.root);
+        let design = Design::open(scenario, &self.plants, self.registry.clone(), reproduce)
+            .map_err(Finding::of)?;
         let how = Manner {
             root: self.root,
             runs: self.runs,
@@ -129,7 +125,10 @@ impl Fuzz {
         let stop = AtomicBool::new(false);
         let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };
         let searched = design.search(how, &pool).map_err(Finding::of)?;
-        let Some(found) = searched.found.first() else { return Ok(()) };
+        let Some(found) = searched.found.first() else {
+            let doubt = design.doubt(&searched).map_err(Finding::of)?;
+            return doubt.map_or(Ok(()), |why| Err(Finding::Inconclusive(why.to_string())));
+        };
         let stored = design.store(found, &self.folder, &pool).map_err(Finding::of)?;
         let (property, claim) = (found.violation.property.to_string(), &found.violation.claim);
         Err(Finding::Broken { property, claim: claim.clone(), file: stored.path })
@@ -152,7 +151,7 @@ impl fmt::Display for Finding {
             Finding::Broken { property, claim, file } => {
                 write!(f, "{property}: {claim}\nsee it: hadr run {}", file.display())
             }
-            Finding::BadInput(why) => f.write_str(why),
+            Finding::Inconclusive(why) | Finding::BadInput(why) => f.write_str(why),
         }
     }
 }

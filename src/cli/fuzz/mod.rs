@@ -12,7 +12,6 @@ mod store;
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::{Args, ValueEnum};
@@ -22,9 +21,8 @@ use self::design::{Design, LEG_RUNS, Manner};
 use self::store::Stored;
 use super::campaign::stopped_by_user;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, quoted};
+use super::common::{Format, OutputArgs, SetArgs, complain, quoted};
 use super::parts::{Campaign, PartArgs};
-use super::which::check_plants;
 use super::{Failure, Outcome};
 use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Found, Searched};
@@ -32,17 +30,17 @@ use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
 use crate::report;
 use crate::report::told::Told;
-use crate::scenario::Vocabulary;
 use crate::systems::Registry;
 
 /// Search for faults that break a property of a design, and keep the smallest plan that does
 ///
 /// Faults are drawn, runs that went where no run had been are gone on from, and what breaks a
 /// property is made as small as it can be. Each finding becomes a scenario file that `hadr replay`
-/// judges again: keep it beside your tests.
+/// judges again: keep it beside your tests, as many folders deep as it was written. Runs are
+/// watched for 25 minutes at least, so that what never comes back is seen.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
-#[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score"])))]
+#[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]
 pub(super) struct FuzzArgs {
     /// Scenario file
     scenario: String,
@@ -59,7 +57,8 @@ pub(super) struct FuzzArgs {
     seed: u64,
 
     /// Runs to make
-    #[arg(long, value_name = "N", default_value_t = 2_000, help_heading = "Search")]
+    #[arg(long, value_name = "N", default_value_t = 2_000, help_heading = "Search",
+          value_parser = clap::value_parser!(u64).range(1..))]
     runs: u64,
 
     /// Begin anew after so many runs; such legs are what --shard deals out
@@ -119,7 +118,7 @@ pub(super) struct FuzzArgs {
     pub(super) out: PathBuf,
 
     #[command(flatten)]
-    ci: CiArgs,
+    pub(super) ci: CiArgs,
 
     #[command(flatten)]
     pub(super) output: OutputArgs,
@@ -201,15 +200,11 @@ impl FuzzArgs {
 }
 
 pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
-    check_plants(&args.plants, &registry)?;
-    let mut design = Design {
-        file: args.scenario.clone(),
-        set: args.set.clone(),
-        plants: args.plants.clone(),
-        words: Vocabulary::of(&registry),
-        registry: Arc::new(registry),
-        reproduce: args.reproduce(),
-    };
+    let scenario = (args.scenario.as_str(), args.set.clone());
+    let mut design = Design::open(scenario, &args.plants, registry, args.reproduce())?;
+    if !design.read(&[])?.objectives.is_empty() && !args.output.style.quiet {
+        complain("a search judges properties; `hadr compare` judges the scenario's objectives");
+    }
     if args.past_known {
         design.leave_out_known()?;
     }
@@ -255,25 +250,34 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             args.output.print(&report::pretty(&report::fuzz_json::searched(&searched)));
         }
     }
-    let mut told: Vec<Told> = searched.found.iter().zip(&stored).map(told).collect();
-    if told.is_empty() {
-        let claim = format!("nothing found in {} runs", searched.runs);
-        let (name, file) = (design.reproduce.clone(), args.scenario.clone());
-        told.push(Told { name, file, line: 1, claim, ..Told::default() });
+    if !searched.found.is_empty() {
+        let told = searched.found.iter().zip(&stored).map(|of| told(&args.scenario, of));
+        args.ci.tell(&told.collect::<Vec<_>>())?;
+        return Err(Failure::Status(1));
     }
-    args.ci.tell(&told)?;
-    if searched.found.is_empty() { Ok(()) } else { Err(Failure::Status(1)) }
+    let was_to_stop = args.sweep.is_none() && (deadline.is_over() || args.runs <= searched.runs);
+    let is_cut_short = stop.load(Ordering::Relaxed) && !was_to_stop;
+    let doubt = is_cut_short.then_some("it was stopped").or(design.doubt(&searched)?);
+    let but = doubt.map_or(String::new(), |why| format!(", but {why}"));
+    let claim = format!("nothing found in {} runs{but}", searched.runs);
+    let (name, file) = (design.reproduce.clone(), args.scenario.clone());
+    let property = doubt.map(|_| Told::INCONCLUSIVE.to_string());
+    if doubt.is_some() {
+        complain(&format!("inconclusive: {claim}"));
+    }
+    args.ci.tell(&[Told { name, file, line: 1, property, claim, ..Told::default() }])?;
+    doubt.map_or(Ok(()), |_| Err(Failure::Status(3)))
 }
 
-fn told((found, stored): (&Found, &Stored)) -> Told {
-    let file = stored.path.to_string_lossy().into_owned();
+/// At the scenario: the finding's own file is in no pull request.
+fn told(scenario: &str, (found, stored): (&Found, &Stored)) -> Told {
     Told {
         name: found.violation.property.to_string(),
+        file: scenario.to_string(),
         line: 1,
         property: Some(found.violation.property.to_string()),
         claim: found.violation.claim.clone(),
-        reproduce: format!("hadr replay {file}"),
+        reproduce: format!("hadr replay {}", stored.path.display()),
         fingerprint: report::run_json::hex(stored.record.history_digest),
-        file,
     }
 }

@@ -4,7 +4,7 @@
 //! Never here: what is simpler (`campaign::shrink`).
 //! Modelled on: Hypothesis' database; TigerBeetle's seeds, which carry their commit.
 
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use super::super::common::{complain, write_file};
 use super::super::which::WhichRun;
@@ -14,6 +14,7 @@ use crate::campaign::finding::Workbench;
 use crate::campaign::fuzz::Found;
 use crate::campaign::pool::Pool;
 use crate::campaign::shrink::Shrunk;
+use crate::engine::digest::hash;
 use crate::faults::draw::looked_after;
 use crate::report::run_json::hex;
 use crate::runner::{Record, Watch};
@@ -57,7 +58,10 @@ impl Design {
         faults.extend(shrunk.case.plan.iter().cloned());
 
         let property = found.violation.property;
-        let path = folder.join(format!("{}.toml", property.replace('/', "-")));
+        // Another way to break the same property is another file.
+        let way = format!("{} {sets:?} {}", found.seed, written::list(&faults, &self.words));
+        let way = hash(way.as_bytes()) >> 40;
+        let path = folder.join(format!("{}-{way:06x}.toml", property.replace('/', "-")));
         let about = format!(
             "{property}: {}\nFound by run {} of: {}\nJudge it again: hadr replay {}",
             found.violation.claim,
@@ -101,7 +105,17 @@ impl Design {
 
 /// A path as an include of a file in `folder`.
 fn seen_from(folder: &Path, file: &Path) -> String {
-    let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
+    let absolute = |path: &Path| {
+        let path = std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
+        path.components().fold(PathBuf::new(), |mut plain, part| {
+            if part == Component::ParentDir {
+                plain.pop();
+            } else {
+                plain.push(part);
+            }
+            plain
+        })
+    };
     let (folder, file) = (absolute(folder), absolute(file));
     let common = folder.components().zip(file.components()).take_while(|(a, b)| a == b).count();
     let up = folder.components().skip(common).map(|_| Path::new(".."));
