@@ -169,11 +169,13 @@ impl Measures {
         if !self.early.is_empty() && self.since <= entry.at {
             self.begin();
         }
-        if let Fact::Acknowledged { resource, position, .. }
-        | Fact::RoleWrote { resource, position, .. } = *fact
-        {
+        if let Fact::Acknowledged { resource, position, .. } = *fact {
             if let Some(tracker) = self.resource(resource) {
                 tracker.acknowledged(entry, position);
+            }
+        } else if let Fact::RoleWrote { resource, position, .. } = *fact {
+            if let Some(tracker) = self.resource(resource) {
+                tracker.wrote(entry, position);
             }
         } else if let Fact::Invoked { service, op, write, bytes, content: _ } = *fact {
             if self.since <= entry.at {

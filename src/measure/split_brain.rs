@@ -71,8 +71,8 @@ struct Claim {
     /// None: a name led there.
     term: Option<Term>,
     acknowledged_first: Option<(Position, EventId)>,
-    /// While it was the newest claim.
-    acknowledged_last: Option<Position>,
+    /// On its own word, while it was the newest claim.
+    wrote_last: Option<Position>,
     /// Where it came back under the same term.
     returned: Option<EventId>,
 }
@@ -117,7 +117,7 @@ impl Tracker {
     /// A process has started without all that it had stored.
     pub(super) fn has_forgotten(&mut self, by: ProcessId) {
         for claim in self.claims.iter_mut().filter(|claim| claim.by == by) {
-            claim.acknowledged_last = None;
+            claim.wrote_last = None;
         }
     }
 
@@ -140,7 +140,7 @@ impl Tracker {
             held: true,
             term,
             acknowledged_first: None,
-            acknowledged_last: None,
+            wrote_last: None,
             returned: None,
         });
         self.undecided.clear(); // they concern the claim before
@@ -181,6 +181,15 @@ impl Tracker {
         }
     }
 
+    /// The same, where the writer does not say that copies have it. Only such writes can be errant:
+    /// a quorum's log is cut back by its next leader.
+    pub(super) fn wrote(&mut self, entry: &Stamped, position: Position) {
+        if let Some(claim) = self.claims.last_mut().filter(|claim| claim.by == entry.by) {
+            claim.wrote_last = claim.wrote_last.max(Some(position));
+        }
+        self.acknowledged(entry, position);
+    }
+
     /// Whoever finds it; each place counts once.
     pub(super) fn collided(&mut self, entry: &Stamped, position: Position) {
         if self.collided.insert(position) {
@@ -199,7 +208,6 @@ impl Tracker {
     fn acknowledged_by_the_last(&mut self, entry: &Stamped, position: Position) {
         let held = |claim: &&mut Claim| claim.by == entry.by && claim.held;
         let Some(claim) = self.claims.iter_mut().rev().find(held) else { return };
-        claim.acknowledged_last = claim.acknowledged_last.max(Some(position));
         if claim.acknowledged_first.is_some() {
             return;
         }
@@ -216,8 +224,7 @@ impl Tracker {
     /// Of those who are back, as soon as a successor has written; each write once.
     fn count_errant(&mut self, entry: &Stamped) {
         for at in 0..self.claims.len() {
-            let Claim { returned: Some(returned), acknowledged_last: Some(last), .. } =
-                self.claims[at]
+            let Claim { returned: Some(returned), wrote_last: Some(last), .. } = self.claims[at]
             else {
                 continue;
             };
@@ -225,7 +232,7 @@ impl Tracker {
             let Some((first, wrote)) = successor.filter(|(first, _)| *first <= last) else {
                 continue;
             };
-            self.claims[at].acknowledged_last = None;
+            self.claims[at].wrote_last = None;
             self.found.conflicting_writes += last.0 - first.0 + 1;
             self.note(3, entry.at, [wrote.min(returned), wrote.max(returned)]);
         }
@@ -276,6 +283,7 @@ mod tests {
         IsWiped,
         Reads,
         Acks(u64),
+        AcksForAQuorum(u64),
         Collides(u64),
         IsLedTo,
     }
@@ -292,7 +300,8 @@ mod tests {
                 Did::IsWiped => tracker.has_forgotten(*by),
                 Did::Dies => tracker.lost(&entry, Role::Active),
                 Did::Reads => tracker.served(&entry),
-                Did::Acks(position) => tracker.acknowledged(&entry, Position(*position)),
+                Did::Acks(position) => tracker.wrote(&entry, Position(*position)),
+                Did::AcksForAQuorum(position) => tracker.acknowledged(&entry, Position(*position)),
                 Did::Collides(position) => tracker.collided(&entry, Position(*position)),
                 Did::IsLedTo => tracker.led(&entry),
             }
@@ -397,6 +406,16 @@ mod tests {
         assert_eq!(after(restarted), (3, 3, Some(t(9))));
         let copied_anew = (6, NN1, Returns(Role::Standby, 0));
         assert_eq!(after(vec![(5, NN2, Acks(6)), copied_anew]).0, 0);
+    }
+
+    /// Kudu's replicas do not sync: all of them may have lost the same end.
+    #[test]
+    fn what_a_whole_quorum_has_lost_is_no_divergence() {
+        use Did::{AcksForAQuorum, Claims, Dies, Returns};
+        let lost = [(1, NN1, Claims), (2, NN1, AcksForAQuorum(8)), (3, NN1, Dies)];
+        let back = (4, NN1, Returns(Role::Follower, 1));
+        let anew = [back, (5, NN2, Claims), (6, NN2, AcksForAQuorum(6))];
+        assert_eq!(judge(&lost.into_iter().chain(anew).collect::<Vec<_>>()).grade(), 0);
     }
 
     #[test]
