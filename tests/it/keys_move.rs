@@ -343,7 +343,7 @@ const WHERE: &[(&str, &[&str])] = &[
     ),
     ("name-moves", &["FailureThreshold", "RequestInterval", "TTL", "networkaddress.cache.ttl"]),
     ("embedded", &["hadr.database.single-process"]),
-    ("proxied-patient", &["on-marked-down"]),
+    ("proxied-patient", &["on-marked-down", "timeout client", "timeout server"]),
     ("proxied-silent", &["timeout connect"]),
     (
         "impalads-silent",

@@ -91,6 +91,11 @@ impl Reader {
             self.defaults = section.settings;
         } else if !section.servers.is_empty() {
             self.found.sections.push(section);
+        } else if section.title.starts_with("frontend") {
+            // Nobody follows it to its backend.
+            let named =
+                |line: Line| Line { key: format!("{}: {}", section.title, line.key), ..line };
+            self.found.unread.extend(section.settings.into_values().map(named));
         }
     }
 
@@ -118,7 +123,9 @@ impl Reader {
             ["option", "redispatch", ..] => self.set("redispatch", "yes", place),
             ["no", "option", "redispatch"] => self.set("redispatch", "no", place),
             ["retries", count] => self.set("retries", count, place),
-            ["timeout", "connect", span] => self.set("timeout connect", span, place),
+            ["timeout", what @ ("connect" | "client" | "server"), span] => {
+                self.set(&format!("timeout {what}"), span, place);
+            }
             ["mode", "tcp"] | ["balance", "roundrobin"] | ["bind", ..] => {}
             ["timeout" | "option", what, rest @ ..] => {
                 let key = format!("{} {what}", words[0]);
@@ -178,8 +185,10 @@ listen hive
 defaults
     option redispatch
 backend stats
-    timeout server 1h
+    timeout tunnel 1h
     server s 10.0.0.1:80 inter 1s
+frontend sql
+    timeout client 1m
 ";
 
     #[test]
@@ -201,8 +210,12 @@ backend stats
         ];
         assert_eq!(told.collect::<Vec<_>>(), expected);
         let unread = found.unread.iter().map(|line| (line.key.as_str(), line.value.as_str()));
-        let expected =
-            [("server h1", "weight 10"), ("server h2", "fall 4"), ("timeout server", "1h")];
+        let expected = [
+            ("server h1", "weight 10"),
+            ("server h2", "fall 4"),
+            ("timeout tunnel", "1h"),
+            ("frontend sql: timeout client", "1m"),
+        ];
         assert_eq!(unread.collect::<Vec<_>>(), expected);
     }
 }

@@ -3,7 +3,7 @@
 //! Here: which server a client gets, what happens when that does not answer.
 //! Never here: the interface that is spoken, what a check asks for.
 //! Modelled on: HAProxy 2.6 `check.c`, `backend.c`; round robin.
-//! Left out: weights, queues, `timeout client` and `timeout server`.
+//! Left out: weights, queues.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,6 +21,7 @@ const CHECK: u32 = 1;
 const CHECK_OVER: u32 = 2;
 const AGAIN: u32 = 3;
 const CONNECT_OVER: u32 = 4;
+const IDLE: u32 = 5;
 
 /// Slept before another attempt at the same server.
 const TURN_AROUND: SimDuration = SimDuration::from_secs(1);
@@ -36,12 +37,15 @@ pub(super) struct Options {
     rise: u64,
     retries: u64,
     connect_max: SimDuration,
+    /// What passes is activity on both sides, so the shorter of their limits counts.
+    idle_max: Option<SimDuration>,
     redispatch: bool,
     shuts_sessions_down: bool,
 }
 
 impl Options {
     pub(super) fn read(config: &Config, port: Port, servers: Vec<ProcessId>) -> Options {
+        let limits = [keys::TIMEOUT_CLIENT, keys::TIMEOUT_SERVER].map(|key| config.get(key));
         Options {
             port,
             servers,
@@ -51,6 +55,7 @@ impl Options {
             rise: config.get(keys::RISE),
             retries: config.get(keys::RETRIES),
             connect_max: config.get(keys::TIMEOUT_CONNECT),
+            idle_max: limits.into_iter().filter(|limit| !limit.is_zero()).min(),
             redispatch: config.get(keys::REDISPATCH) == "yes",
             shuts_sessions_down: config.get(keys::ON_MARKED_DOWN) == "shutdown-sessions",
         }
@@ -81,6 +86,7 @@ struct Session<I: Interface> {
     other: Option<Conn>,
     connected: bool,
     attempts: u64,
+    /// Of the connect, then of silence.
     limit: Timer,
     /// What the client has said meanwhile.
     held: Vec<I::Message>,
@@ -200,6 +206,14 @@ impl<I: Interface> Balancer<I> {
         ctx.arm(TURN_AROUND, Tag::with(AGAIN, session));
     }
 
+    fn was_active(&mut self, session: u64, ctx: &mut Ctx<'_>) {
+        let Some(idle_max) = self.options.idle_max else { return };
+        if let Some(at) = self.sessions.get_mut(&session).filter(|at| at.connected) {
+            ctx.cancel(at.limit);
+            at.limit = ctx.arm(idle_max, Tag::with(IDLE, session));
+        }
+    }
+
     fn end(&mut self, session: u64, ctx: &mut Ctx<'_>) {
         let Some(at) = self.sessions.remove(&session) else { return };
         ctx.cancel(at.limit);
@@ -280,6 +294,7 @@ impl<I: Interface> Balancer<I> {
                     (true, _) => at.held.push(message),
                     (false, _) => ctx.send::<I>(at.client, message),
                 }
+                self.was_active(session, ctx);
             }
             ConnEvent::Connected => {
                 ctx.cancel(at.limit);
@@ -287,6 +302,7 @@ impl<I: Interface> Balancer<I> {
                 for message in std::mem::take(&mut at.held) {
                     ctx.send::<I>(conn, message);
                 }
+                self.was_active(session, ctx);
             }
             ConnEvent::Refused
             | ConnEvent::Unreachable
@@ -321,6 +337,7 @@ impl<I: Interface + Clone + Send> Process for Balancer<I> {
                     CHECK => self.check(server, ctx),
                     CHECK_OVER => self.checked(server, false, ctx),
                     AGAIN => self.connect(arg, ctx),
+                    IDLE => self.end(arg, ctx),
                     _ => {
                         if let Some(other) = self.sessions.get(&arg).and_then(|at| at.other) {
                             ctx.abort(other);
@@ -340,6 +357,7 @@ impl<I: Interface + Clone + Send> Process for Balancer<I> {
             CHECK_OVER => "health check time-out",
             AGAIN => "proxy turn-around",
             CONNECT_OVER => "proxy connect time-out",
+            IDLE => "proxy idle time-out",
             _ => "timer",
         }
     }

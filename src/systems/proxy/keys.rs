@@ -73,6 +73,22 @@ key_table! {
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "proxy/sessions",
     }
+    /// How long a client may be silent before its session is closed; milliseconds, 0: for ever.
+    TIMEOUT_CLIENT: SimDuration {
+        name: "timeout client",
+        unit: Millis,
+        stock: &[(HAPROXY_2_6, SimDuration::ZERO)],
+        sweep: (s(10), s(3_600)),
+        mechanism: "proxy/sessions",
+    }
+    /// How long a server may be silent before its session is closed; milliseconds, 0: for ever.
+    TIMEOUT_SERVER: SimDuration {
+        name: "timeout server",
+        unit: Millis,
+        stock: &[(HAPROXY_2_6, SimDuration::ZERO)],
+        sweep: (s(10), s(3_600)),
+        mechanism: "proxy/sessions",
+    }
     /// Whether a client whose server cannot be reached is given another one (`option redispatch`):
     /// yes or no.
     REDISPATCH: &'static str {

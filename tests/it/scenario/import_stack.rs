@@ -100,6 +100,7 @@ fn each_file_says_something_of_the_stack() {
     let read = |line: &str| assert!(imported.toml.contains(line), "{line}\n{}", imported.toml);
     read("\"rpl_semi_sync_master_enabled\" = \"ON\" # my.cnf:10");
     read("\"rpl_semi_sync_master_timeout\" = 10000 # my.cnf:11");
+    read("\"timeout server\" = \"3600s\" # haproxy.cfg:9");
     read("\"redispatch\" = \"yes\" # haproxy.cfg:10");
     let of_role = |role| scenario.topology.processes.iter().find(|one| one.role == role).unwrap();
     let config = scenario.settings.config_of(of_role("statestored"));
