@@ -9,7 +9,7 @@ mod table;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Output};
 
 use table::ABLATIONS;
 
@@ -187,8 +187,8 @@ fn weave() -> PathBuf {
     into
 }
 
-/// Whether tests pass in the copy, without one place.
-fn pass(copy: &Path, tests: &BTreeSet<&str>, dropped: &str) -> bool {
+/// Runs tests in the copy, without one place.
+fn run(copy: &Path, tests: &BTreeSet<&str>, dropped: &str) -> Output {
     let cargo = Command::new(env!("CARGO"))
         .args(["test", "--quiet", "--release", "--lib", "--test", "it", "--"])
         .args(tests)
@@ -196,7 +196,7 @@ fn pass(copy: &Path, tests: &BTreeSet<&str>, dropped: &str) -> bool {
         .env("CARGO_TARGET_DIR", copy.join("target"))
         .env("HADR_DROPPED", dropped)
         .output();
-    cargo.expect("cargo runs").status.success()
+    cargo.expect("cargo runs")
 }
 
 #[test]
@@ -207,9 +207,12 @@ fn without_its_mechanism_each_test_fails() {
     let table = || ABLATIONS.iter().filter(|ablation| ablation.of.starts_with(&only));
     let copy = weave();
     let all = table().map(|ablation| ablation.test).collect();
-    assert!(pass(&copy, &all, ""), "with all mechanisms all tests pass");
-    let unmissed =
-        table().filter(|ablation| pass(&copy, &BTreeSet::from([ablation.test]), ablation.at));
+    let Output { status, stdout, stderr } = run(&copy, &all, "");
+    let told = String::from_utf8_lossy(&[stdout, stderr].concat()).into_owned();
+    assert!(status.success(), "with all mechanisms all tests pass:\n{told}");
+    let unmissed = table().filter(|ablation| {
+        run(&copy, &BTreeSet::from([ablation.test]), ablation.at).status.success()
+    });
     let unmissed: Vec<&str> = unmissed.map(|ablation| ablation.of).collect();
     assert_eq!(unmissed, [""; 0], "are dropped and nobody misses them");
 }

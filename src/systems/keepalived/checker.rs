@@ -42,7 +42,7 @@ impl Checker {
     }
 
     /// A check has ended; returns the time until the next.
-    pub(super) const fn ended(&mut self, good: bool) -> SimDuration {
+    pub(super) fn ended(&mut self, good: bool) -> SimDuration {
         let counts = self.is_up || !self.has_run;
         self.has_run = true;
         if !good && self.is_up && self.retried < self.patience.retry {
