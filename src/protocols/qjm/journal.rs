@@ -40,6 +40,10 @@ pub(super) enum Waiting<E> {
         last: TxId,
         batch: Option<Batch<E>>,
     },
+    Finalizing {
+        start: TxId,
+        end: TxId,
+    },
     Downloading {
         accepted: Accepted,
     },
@@ -69,6 +73,8 @@ pub struct Journal<E> {
     pub(super) open: Option<Open>,
     /// `FileJournalManager#currentInProgress`: the file that this process began last.
     current: Option<TxId>,
+    /// The segment whose last batch was not synced, since a quorum had it already.
+    lagging: Option<TxId>,
     pub(super) highest: TxId,
     pub(super) cache: Option<Cache<E>>,
     pub(super) waiting: Option<Waiting<E>>,
@@ -99,6 +105,7 @@ impl<E: Clone> Journal<E> {
             serial: None,
             open: None,
             current: None,
+            lagging: None,
             highest: TxId::default(),
             cache: settings.cache_bytes.map(Cache::new),
             waiting: None,
@@ -127,9 +134,8 @@ impl<E: Clone> Journal<E> {
         }
     }
 
-    /// A write to the open segment failed; its file holds so many edits.
-    pub fn recount(&mut self, edits: u64) {
-        let start = self.open.expect("a segment is written to").start;
+    /// A write to the segment at `start` failed; its file holds so many edits.
+    pub fn recount(&mut self, start: TxId, edits: u64) {
         self.segments.put(LogFile { start, edits, in_progress: true });
     }
 
@@ -235,6 +241,10 @@ impl<E: Clone> Journal<E> {
                 self.remember(batch.as_ref());
                 self.written(last, out);
             }
+            Waiting::Finalizing { start, end } => {
+                self.lagging = None;
+                self.on_finalize(start, end, out);
+            }
             Waiting::Accepting { accepted, downloaded } => {
                 self.after_accept(accepted, downloaded, out);
             }
@@ -321,6 +331,7 @@ impl<E: Clone> Journal<E> {
         self.segments.grow(segment, count);
         out.ask(Ask::Append { segment, first, edits: Arc::clone(&batch.edits) });
 
+        self.lagging = (!needs_sync).then_some(segment);
         if needs_sync {
             self.waiting = Some(Waiting::Syncing { last, batch: Some(batch).filter(|_| waits) });
             out.ask(Ask::Sync(segment));
@@ -360,6 +371,11 @@ impl<E: Clone> Journal<E> {
 
     /// `finalizeLogSegment`.
     fn on_finalize(&mut self, start: TxId, end: TxId, out: &mut Outbox<Ask<E>>) {
+        let is_in_progress = matches!(self.segments.at(start), Ok(Some(file)) if file.in_progress);
+        if self.settings.rules.finalize_syncs && self.lagging == Some(start) && is_in_progress {
+            self.waiting = Some(Waiting::Finalizing { start, end });
+            return out.ask(Ask::Sync(start));
+        }
         let mut needs_scan = true;
         if let Some(open) = self.open.filter(|open| open.start == start) {
             self.open = None;

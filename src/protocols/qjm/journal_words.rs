@@ -68,6 +68,8 @@ pub struct JournalRules {
     pub whole_counts_alone: bool,
     /// Whether a start syncs the edits that it finds: a kill may have left them in memory alone.
     pub syncs_at_start: bool,
+    /// Whether a journal that lagged syncs a segment before its name says that it is whole.
+    pub finalize_syncs: bool,
 }
 
 impl JournalRules {
@@ -90,6 +92,7 @@ impl JournalRules {
         purge_spares_edits: false,  // `FileJournalManager#isStaleInProgressLog`
         whole_counts_alone: false,  // `FileJournalManager#getLogFile`
         syncs_at_start: false,      // `Journal#acceptRecovery`: "already have up-to-date logs"
+        finalize_syncs: false,      // `EditLogFileOutputStream#close`
     };
 
     /// Without what 3.4.1 is known to do wrong (docs/FINDINGS.md).
@@ -99,6 +102,7 @@ impl JournalRules {
             purge_spares_edits: true,
             whole_counts_alone: true,
             syncs_at_start: true,
+            finalize_syncs: true,
             ..self
         }
     }

@@ -66,6 +66,8 @@ enum Purpose {
     },
     /// A page of the audit.
     AuditPage,
+    /// The write that shows whether a NameNode may be believed.
+    Barrier,
     /// The audit's look at a shared file.
     LastLook(OpId),
 }
@@ -199,6 +201,8 @@ impl HdfsClient {
             let purpose = self.under_way.remove(&finished.call).expect("a call has a purpose");
             match purpose {
                 Purpose::AuditPage => self.on_page(finished.result.ok(), ctx),
+                Purpose::Barrier if finished.result.is_ok() => self.look_at_shared(ctx),
+                Purpose::Barrier => self.end_audit(&Audit::default(), ctx),
                 Purpose::LastLook(op) => self.on_last_look(op, finished.result.ok(), ctx),
                 Purpose::Canary(op) => self.on_canary(op, finished.result.is_ok(), ctx),
                 Purpose::Operation { op, thread, session, began, reads } => {
@@ -281,7 +285,7 @@ impl HdfsClient {
             | ClientCommand::DeleteWritten
             | ClientCommand::RemoveWritten
             | ClientCommand::Restore => {}
-            ClientCommand::Audit if self.load.shared => self.look_at_shared(ctx),
+            ClientCommand::Audit if self.load.shared => self.write_barrier(ctx),
             ClientCommand::Audit => {
                 let open = self.acknowledged.clone();
                 let audit = Audit { open, present: 0, absent: 0 };

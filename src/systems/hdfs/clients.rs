@@ -5,7 +5,7 @@
 //! Modelled on: the calibration's clients; DESIGN, Registry.
 
 use super::api::client_admin::{AUDIT_ENDED, ClientAdmin, ClientCommand};
-use super::api::distcp_job::{DistCpJob, JobMessage};
+use super::api::copy_job::{CopyJob, JobMessage};
 use super::api::led::Led;
 use super::api::namenode_protocol::CLIENT_PORT;
 use super::client::HdfsClient;
@@ -184,7 +184,7 @@ pub const COMMANDS: [CommandSpec; 5] = [
             // Where nobody has a copy nothing can be done, and that is done.
             let (mut given, mut none) = (false, true);
             for job in population.of_role(DISTCP) {
-                given |= world.command::<DistCpJob>(job.process, JobMessage::Run);
+                given |= world.command::<CopyJob>(job.process, JobMessage::Run);
                 none = false;
             }
             Ok(given || none)

@@ -114,3 +114,20 @@ fn in_the_mended_profile_the_whole_of_a_segment_counts_alone() {
     stage.new_epoch(2).unwrap();
     assert_eq!(stage.prepare(2, 1).segment, Some(whole));
 }
+
+/// A copy that catches up is not synced, and upstream gives it its last name all the same.
+#[test]
+fn only_the_mended_journal_syncs_what_it_lagged_with_before_it_finalizes() {
+    let asked_by = |rules: JournalRules| {
+        let mut stage = Stage::writing(1, 1);
+        stage.journal.settings.rules = rules;
+        let info = RequestInfo { committed: Some(TxId(2)), ..stage.info(1) };
+        let (segment, first, edits) = (TxId(1), TxId(2), Arc::from([2]));
+        assert_eq!(stage.call(Call::Journal { info, segment, first, edits, bytes: 1 }), YES);
+        stage.asked();
+        stage.finalize(1, 1, 2).unwrap();
+        stage.asked()
+    };
+    assert_eq!(asked_by(JournalRules::HONEST), ["finalize 1-2"]);
+    assert_eq!(asked_by(JournalRules::HONEST.mended()), ["sync 1", "finalize 1-2"]);
+}

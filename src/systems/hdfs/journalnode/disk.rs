@@ -4,8 +4,7 @@
 //! Never here: when something is written (`protocols::qjm::journal` decides).
 //! Modelled on: Hadoop `qjournal/server/JNStorage.java`, `PersistentLongFile`,
 //! `BestEffortLongFile` (3.4.1); docs/MODELS.md, "journalnode".
-//! Left out: a finalized file's last edit is what it holds, not what its name says; an empty file
-//! in progress leaves no trace.
+//! Left out: an empty file in progress leaves no trace.
 
 use crate::engine::ctx::Ctx;
 use crate::engine::volume::{FileName, Record};
@@ -30,10 +29,12 @@ const SMALL_FILES: [&str; 4] = [VERSION, PROMISED, WRITER, COMMITTED];
 /// Kinds of file that hold edits.
 const EDIT_FILES: [&str; 4] = [IN_PROGRESS, FINALIZED, DOWNLOAD, SYNCED];
 
-const TXID_BITS: u32 = 36;
-const EPOCH_BITS: u32 = 18;
+/// A name has three numbers: the journal, the first edit, and a suffix, which is the epoch of a
+/// download and the number of edits of a finalized segment.
 const JOURNAL_BITS: u32 = 10;
-const _: () = assert!(TXID_BITS + EPOCH_BITS + JOURNAL_BITS == u64::BITS);
+const PART_BITS: u32 = 27;
+const PART_MAX: u64 = (1 << PART_BITS) - 1;
+const _: () = assert!(JOURNAL_BITS + 2 * PART_BITS == u64::BITS);
 
 /// A number in one of those files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,16 +57,15 @@ impl Record for Accepted {
 pub(super) struct Files(pub(super) JournalId);
 
 impl Files {
-    fn number(self, txid: TxId, epoch: Epoch) -> u64 {
+    fn name(self, kind: &'static str, txid: TxId, suffix: u64) -> FileName {
         let journal = u64::from(self.0.0);
         assert!(journal >> JOURNAL_BITS == 0, "a JournalNode holds at most 1,024 journals");
-        assert!(txid.0 >> TXID_BITS == 0, "a run writes at most 2^36 edits");
-        assert!(epoch.0 >> EPOCH_BITS == 0, "a run has at most 2^18 epochs");
-        journal << (TXID_BITS + EPOCH_BITS) | epoch.0 << TXID_BITS | txid.0
+        assert!(txid.0 | suffix <= PART_MAX, "a run has fewer than 2^27 edits and epochs");
+        FileName(kind, (journal << PART_BITS | txid.0) << PART_BITS | suffix)
     }
 
     fn at(self, kind: &'static str, txid: TxId) -> FileName {
-        FileName(kind, self.number(txid, Epoch::NONE))
+        self.name(kind, txid, 0)
     }
 
     pub(super) fn version(self) -> FileName {
@@ -92,12 +92,12 @@ impl Files {
         self.at(IN_PROGRESS, start)
     }
 
-    pub(super) fn finalized(self, start: TxId) -> FileName {
-        self.at(FINALIZED, start)
+    pub(super) fn finalized(self, start: TxId, edits: u64) -> FileName {
+        self.name(FINALIZED, start, edits)
     }
 
     pub(super) fn download(self, start: TxId, epoch: Epoch) -> FileName {
-        FileName(DOWNLOAD, self.number(start, epoch))
+        self.name(DOWNLOAD, start, epoch.0)
     }
 
     pub(super) fn synced(self, start: TxId) -> FileName {
@@ -105,39 +105,30 @@ impl Files {
     }
 
     pub(super) fn log(self, file: &LogFile) -> FileName {
-        if file.in_progress { self.in_progress(file.start) } else { self.finalized(file.start) }
+        let LogFile { start, edits, in_progress } = *file;
+        if in_progress { self.in_progress(start) } else { self.finalized(start, edits) }
     }
 
     fn own(self, kind: &'static str, ctx: &Ctx<'_>) -> impl Iterator<Item = FileName> + use<> {
-        let mine = move |file: &FileName| file.1 >> (TXID_BITS + EPOCH_BITS) == u64::from(self.0.0);
+        let mine = move |file: &FileName| file.1 >> (2 * PART_BITS) == u64::from(self.0.0);
         ctx.files(kind).into_iter().filter(mine)
-    }
-
-    fn logs(
-        self,
-        kind: &'static str,
-        in_progress: bool,
-        ctx: &Ctx<'_>,
-    ) -> impl Iterator<Item = LogFile> {
-        self.own(kind, ctx).map(move |file| {
-            let edits = ctx.records::<Edit>(file).map_or(0, |edits| edits.len() as u64);
-            LogFile { start: txid_of(file), edits, in_progress }
-        })
     }
 
     /// What a process that has just started finds.
     pub(super) fn read(self, ctx: &Ctx<'_>) -> Stored {
         let number = |file| ctx.records::<Number>(file).and_then(|log| log.last()).map(|n| n.0);
-        let in_progress = self.logs(IN_PROGRESS, true, ctx);
-        let finalized = self.logs(FINALIZED, false, ctx);
+        let held = |file| ctx.records::<Edit>(file).map_or(0, |edits| edits.len() as u64);
+        let log = |file, edits, in_progress| LogFile { start: txid_of(file), edits, in_progress };
+        let in_progress = self.own(IN_PROGRESS, ctx).map(|file| log(file, held(file), true));
+        // `FileJournalManager#matchEditLogs` believes the name, and does not look inside.
+        let finalized = self.own(FINALIZED, ctx).map(|file| log(file, suffix_of(file), false));
         let accepted = self.own(PAXOS, ctx).filter_map(|file| {
             let accepted = ctx.records::<Accepted>(file)?.last()?;
             Some((txid_of(file), *accepted))
         });
         let downloads = self.own(DOWNLOAD, ctx).filter_map(|file| {
             let edits = ctx.records::<Edit>(file)?.len() as u64;
-            let epoch = file.1 >> TXID_BITS & ((1 << EPOCH_BITS) - 1);
-            Some((txid_of(file), Epoch(epoch), edits))
+            Some((txid_of(file), Epoch(suffix_of(file)), edits))
         });
         Stored {
             namespace: number(self.version()),
@@ -161,5 +152,9 @@ impl Files {
 }
 
 fn txid_of(file: FileName) -> TxId {
-    TxId(file.1 & ((1 << TXID_BITS) - 1))
+    TxId(file.1 >> PART_BITS & PART_MAX)
+}
+
+fn suffix_of(file: FileName) -> u64 {
+    file.1 & PART_MAX
 }

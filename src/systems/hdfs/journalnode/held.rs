@@ -17,8 +17,7 @@ use crate::history::{ContentHash, Fact, Position, ResourceName, Term};
 use crate::protocols::Outbox;
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::journal::{Ask, Input, Journal};
-use crate::protocols::qjm::segments::LogFile;
-use crate::protocols::qjm::{Call, Epoch, Refusal, Reply, TxId};
+use crate::protocols::qjm::{Call, Epoch, Refusal, Reply, SegmentState, TxId};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
 use crate::systems::hdfs::segment_fetch::SegmentFetch;
 
@@ -33,7 +32,8 @@ struct Unsynced {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Waits {
     Promise(Epoch),
-    Batch,
+    /// The sync of the segment that begins there.
+    Batch(TxId),
     Decision,
     Other,
 }
@@ -131,25 +131,26 @@ impl Held {
                     ctx.note(Fact::Promised { resource, term });
                 }
             }
-            Waits::Batch => ctx.mark(const { marks::SYNCED.mark() }),
+            Waits::Batch(_) => ctx.mark(const { marks::SYNCED.mark() }),
             Waits::Decision => ctx.mark(const { marks::DECIDED.mark() }),
             Waits::Other => {}
         }
-        if ok && waits == Waits::Batch {
-            self.note_durable(&self.unsynced, ctx);
-            self.unsynced.clear();
-        } else if waits == Waits::Batch {
-            self.forget_unwritten(ctx);
+        if let Waits::Batch(start) = waits {
+            if ok {
+                self.note_durable(&self.unsynced, ctx);
+                self.unsynced.clear();
+            } else {
+                self.forget_unwritten(start, ctx);
+            }
         }
         self.advance(Input::Stored { ok }, options, ctx)
     }
 
-    /// There was no room for some of the open segment.
-    fn forget_unwritten(&mut self, ctx: &Ctx<'_>) {
-        let start = self.journal.open().expect("a batch is written to one").start;
+    /// There was no room for some of the segment.
+    fn forget_unwritten(&mut self, start: TxId, ctx: &Ctx<'_>) {
         let file = ctx.records::<Edit>(self.files.in_progress(start));
         let edits = file.map_or(0, |edits| edits.len() as u64);
-        self.journal.recount(edits);
+        self.journal.recount(start, edits);
         let is_there = |edit: &Edit| edit.txid < start.0 + edits;
         self.unsynced.retain(|batch| batch.edits.last().is_none_or(is_there));
     }
@@ -237,12 +238,13 @@ impl Held {
                 self.unsynced.push(Unsynced { edits, term: self.journal.last_writer() });
             }
             Ask::MoveAside(start) => ctx.remove(files.in_progress(start)),
-            Ask::Finalize { start, .. } => {
-                ctx.rename(files.in_progress(start), files.finalized(start));
+            Ask::Finalize { start, end } => {
+                let finalized = files.finalized(start, start.through(end));
+                ctx.rename(files.in_progress(start), finalized);
                 ctx.mark(const { marks::FINALIZED.mark() });
                 if !self.unsynced.is_empty() {
                     self.writeback.append(&mut self.unsynced);
-                    ctx.sync(files.finalized(start), self.tag(WRITEBACK));
+                    ctx.sync(finalized, self.tag(WRITEBACK));
                 }
             }
             Ask::TakeDownload { start, epoch } => self.take_download(start, epoch, ctx),
@@ -264,7 +266,7 @@ impl Held {
                 ctx.sync(file, disk);
             }
             Ask::Sync(segment) => {
-                self.waits = Waits::Batch;
+                self.waits = Waits::Batch(segment);
                 ctx.sync(files.in_progress(segment), disk);
             }
             Ask::Download { from, segment, epoch } => {
@@ -316,16 +318,17 @@ impl Held {
         self.note_durable(&[Unsynced { edits, term: epoch }], ctx);
     }
 
-    /// The syncer's download becomes a finalized segment, if the journal lets it.
-    pub(super) fn take_synced(&mut self, file: &LogFile, ctx: &mut Ctx<'_>) -> bool {
-        let (start, end) = (file.start, file.last().unwrap_or_default());
+    /// The syncer's download becomes a finalized segment, if the journal lets it: under the name
+    /// that the peer listed, whatever it holds.
+    pub(super) fn take_synced(&mut self, segment: SegmentState, ctx: &mut Ctx<'_>) -> bool {
+        let SegmentState { start, end, .. } = segment;
         let synced = self.files.synced(start);
         let taken = self.journal.take_synced(start, end);
         if taken {
             let edits = ctx.records::<Edit>(synced);
             let edits: Arc<[Edit]> =
                 edits.map_or(Arc::from([]), |log| log.iter().copied().collect());
-            ctx.rename(synced, self.files.finalized(start));
+            ctx.rename(synced, self.files.finalized(start, segment.edits()));
             self.note_durable(&[Unsynced { edits, term: self.journal.promised() }], ctx);
         } else {
             ctx.remove(synced);

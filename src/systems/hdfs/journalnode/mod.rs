@@ -22,7 +22,6 @@ use crate::clients::hadoop_ipc::{CallOutcome, ConnectionKey, ServerAddress};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Port, Process, Resource, Tag};
 use crate::protocols::namenode::edit::Edit;
-use crate::protocols::qjm::segments::LogFile;
 use crate::protocols::qjm::{Answer, Call, Manifest, Refusal, Reply, TxId};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
 use crate::systems::hdfs::api::qjournal::{
@@ -320,7 +319,7 @@ impl Node {
                             ctx.append(file, *edit);
                         }
                         ctx.sync(file, Tag::with(SYNC_DISK, u64::from(id.0)));
-                        held.syncer.round = Round::Moving { segment, edits };
+                        held.syncer.round = Round::Moving { segment };
                         return;
                     }
                 }
@@ -403,12 +402,10 @@ impl Node {
     /// `moveTmpSegmentToCurrent`, under the journal's monitor.
     fn on_sync_monitor(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
         let held = self.journals.get_mut(&id).expect("its journal is loaded");
-        let Round::Moving { segment, edits } = &held.syncer.round else {
+        let Round::Moving { segment } = held.syncer.round else {
             return ctx.release(held.monitor);
         };
-        let (start, count) = (segment.start, edits.len() as u64);
-        let file = LogFile { start, edits: count, in_progress: false };
-        let taken = held.take_synced(&file, ctx);
+        let taken = held.take_synced(segment, ctx);
         ctx.release(held.monitor);
         if taken {
             self.fetch_next(id, ctx);

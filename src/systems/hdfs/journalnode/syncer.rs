@@ -6,14 +6,12 @@
 //! Left out: formatting an empty journal from its peers (off by default).
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 use super::SYNC_FETCH;
 use crate::clients::hadoop_ipc::CallId;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
-use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::{Manifest, SegmentState};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
 use crate::systems::hdfs::api::qjournal::JournalId;
@@ -29,7 +27,7 @@ pub(super) enum Round {
     /// A segment comes.
     Fetching { segment: SegmentState, fetch: SegmentFetch },
     /// It is being synced beside the log, or waits for the monitor.
-    Moving { segment: SegmentState, edits: Arc<[Edit]> },
+    Moving { segment: SegmentState },
 }
 
 /// The syncer of one journal.

@@ -390,7 +390,7 @@ fn what_a_recovery_found_in_memory_is_synced_where_the_profile_says_so() {
         cluster.say(0, Order::Start(1));
         let journals = cluster.journals.clone();
         journals.iter().for_each(|journal| cluster.world.stall_disk(*journal, true));
-        cluster.tell(0, Order::Write(1), 100);
+        cluster.tell(0, Order::Write(20), 100);
         for journal in &journals {
             cluster.world.kill(*journal);
             cluster.world.stall_disk(*journal, false);
@@ -398,17 +398,17 @@ fn what_a_recovery_found_in_memory_is_synced_where_the_profile_says_so() {
         }
         cluster.advance(2_000);
         let recovered = cluster.say(1, Order::Recover);
-        assert_eq!(recovered, [("recovered", 2_002)]);
+        assert_eq!(recovered, [("recovered", 2_021)]);
         let hosts = cluster.hosts.clone();
         hosts.iter().for_each(|host| cluster.world.power_off(*host));
         let boot = SimDuration::from_secs(1);
         hosts.iter().for_each(|host| cluster.world.power_on(*host, boot, true));
         cluster.advance(5_000);
         cluster.say(1, Order::Recover); // on connections that are dead
-        cluster.say(1, Order::Recover).last().map(|(_, number)| number % 1_000)
+        cluster.say(1, Order::Recover);
+        cluster.say(1, Order::Read { from: 1, in_progress_ok: false }).contains(&("read", 1_021))
     };
-    assert_ne!(found(HADOOP_3_4), Some(2));
-    assert_eq!(found(HADOOP_3_4_MENDED), Some(2));
+    assert_eq!([HADOOP_3_4, HADOOP_3_4_MENDED].map(found), [false, true]);
 }
 
 /// S9, 1.8: two silent journals cost the whole 20 s; nothing else ends the call.

@@ -61,3 +61,19 @@ fn a_finalized_segment_is_served_beside_a_stale_one() {
     cluster.advance(250_000); // jn1 and jn2 do not answer it; jn3 is the third in turn
     assert!(cluster.durable(4).contains(&5), "{:?}", cluster.durable(4));
 }
+
+/// The name of a finalized file says where it ends. A recovery believes it, and a reader that finds
+/// less goes to another journal.
+#[test]
+fn a_finalized_segment_that_has_lost_its_end_goes_by_its_name() {
+    let mut cluster = Cluster::writing(4);
+    cluster.say(0, Order::Finalize);
+    let [first, _, third] = cluster.journals[..] else { panic!("three journals") };
+    [first, third].iter().for_each(|journal| assert!(cluster.world.kill(*journal)));
+    assert!(cluster.world.corrupt_disk(first, 2));
+    cluster.world.start(first);
+    cluster.advance(3_000);
+    assert_eq!(cluster.say(1, Order::Recover), [("recovered", 2_004)]);
+    let read = cluster.say(1, Order::Read { from: 1, in_progress_ok: false });
+    assert_eq!(read, [("selected", 1), ("read", 1_004)]);
+}
