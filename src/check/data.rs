@@ -60,14 +60,14 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let topology = &design.scenario.topology;
     let racks: BTreeSet<usize> =
         design.of_role("datanode").map(|datanode| topology.hosts[datanode.host].rack).collect();
-    let mut found = Vec::new();
+    let (mut found, files) = (Vec::new(), Load::Files(namenode.group.as_deref()));
     let script = design.reads(namenode, SCRIPT);
     if let (Some(last), true) = (racks.last(), 1 < racks.len() && script.text.is_empty()) {
         let rack = &topology.racks[*last].name;
         let gone = [fault("power-loss", &format!("rack:{rack}"), "10s", "never")];
         let injury = format!("rack {rack} loses power");
         let elsewhere = &topology.racks[*racks.first().expect("there are two")].name;
-        let load = (Load::Files, Some(elsewhere.as_str()));
+        let load = (files, Some(elsewhere.as_str()));
         let drill = Drill::from_rack(&injury, load, &gone, Shows::Lost);
         let drill = drill.set("run.warm_up=\"5m\"".to_string());
         let finding = Finding::about(&ONE_RACK, design.written(&script)).says(
@@ -81,7 +81,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let syncs = design.reads(datanode, SYNCS);
     if syncs.text == "false" {
         let cut = [fault("power-loss", "datanode", "10s", "60s")];
-        let drill = Drill::new("all DataNodes lose power", Load::Files, &cut, Shows::Lost);
+        let drill = Drill::new("all DataNodes lose power", files, &cut, Shows::Lost);
         let finding = Finding::about(&UNSYNCED, design.written(&syncs)).says(
             "When all DataNodes lose power together, files of the last half minute are gone \
              although they were closed.",
@@ -93,7 +93,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     if patience.span.is_some_and(|span| PATIENCE_MAX < span) && avoids.text == "false" {
         let silent = [fault("silence", "busiest-datanode", "10s", "never")];
         let injury = "a DataNode's host falls silent";
-        let drill = Drill::new(injury, Load::Files, &silent, Shows::SomeWait);
+        let drill = Drill::new(injury, files, &silent, Shows::SomeWait);
         let finding = Finding::about(&SILENT, design.written(&patience)).says(
             "When a DataNode's host is lost without a word, a share of all new files waits a \
              minute each, for ten to fifteen minutes.",

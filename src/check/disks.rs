@@ -40,14 +40,14 @@ const DIRECTORY: Rule = Rule {
     title: "shared edits in a directory",
     because: "the path must be the same mount on every NameNode's host, and nothing checks that it \
               is; the filer behind it is one more thing to fail",
-    shown: false,
+    shown: true,
 };
 const ONE_REPLICA: Rule = Rule {
     id: "disks/one-replica",
     severity: Severity::Warning,
     title: "one copy of each block",
     because: "a block lies on one disk of one DataNode, and there is nothing to copy it from again",
-    shown: false,
+    shown: true,
 };
 const FEW_EDITS: Rule = Rule {
     id: "disks/few-edits-kept",
@@ -181,21 +181,38 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
 fn shared_directory(design: &Design<'_>) -> Option<Finding> {
     let mut said = design.all_of("dfs.namenode.shared.edits.dir");
     let said = said.find(|said| !said.value.contains("://") || said.value.starts_with("file:"))?;
-    Some(Finding::about(&DIRECTORY, Some(said)).says(
+    let finding = Finding::about(&DIRECTORY, Some(said)).says(
         "If this is a directory on each host's own disk, the standby never sees an edit, and a \
          failover loses everything since its last bootstrap. Here it is taken for one mount. With \
          JournalNodes no NameNode starts before `hdfs namenode -initializeSharedEdits` has filled \
          them.",
         format!("{} = qjournal://jn1:8485;jn2:8485;jn3:8485/ns", said.name),
-    ))
+    );
+    let services = design.namespaces();
+    let Some((service, filer)) = services.iter().find_map(|one| Some((one.name, one.filer?)))
+    else {
+        return Some(finding);
+    };
+    let lost = [fault("power-loss", &filer.name, "10s", "never")];
+    let injury = "the filer behind the mount loses power";
+    Some(finding.shown_by(Drill::new(injury, Load::Writers(service), &lost, Shows::Outage)))
 }
 
 fn one_replica(design: &Design<'_>) -> Option<Finding> {
     let said = design.first_of(&["dfs.replication"]).filter(|said| said.value == "1")?;
-    Some(Finding::about(&ONE_REPLICA, Some(said)).says(
+    let finding = Finding::about(&ONE_REPLICA, Some(said)).says(
         "Each disk that fails takes files along, however many NameNodes there are.",
         "dfs.replication = 3",
-    ))
+    );
+    let Some(files) = design.namespaces().first().map(|one| Load::Files(one.name)) else {
+        return Some(finding);
+    };
+    let wiped = [fault("disk-wipe", "busiest-datanode", "10s", "10s")];
+    let mut drill = Drill::new("a DataNode loses its disk", files, &wiped, Shows::Lost);
+    if design.of_role("datanode").next().is_none() {
+        drill = drill.set("topology.roles.datanode=4".to_string()); // these files name none
+    }
+    Some(finding.shown_by(drill.advice(vec![hadoop("dfs.replication", "3")])))
 }
 
 fn few_edits(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {

@@ -37,6 +37,8 @@ pub enum Shows {
     SomeWait,
     /// Nobody is served for so long.
     Silence(SimDuration),
+    /// Calls fail or hang, now and then at least, for so long.
+    Trouble(SimDuration),
     /// Calls fail although the service comes back.
     FailedCalls,
     /// The active role moves although nothing died.
@@ -97,6 +99,7 @@ const WRITES: &str = "hdfs-meta-write";
 const READS: &str = "hdfs-meta-read";
 const ZK_WRITES: &str = "zk-write";
 const TABLES: &str = "hms-ddl";
+const QUERIES: &str = "sql-query";
 const DDL: &str = "sql-ddl";
 const FILES: &str = "hdfs-write";
 
@@ -114,6 +117,13 @@ pub(super) fn fault(kind: &str, target: &str, at: &str, until: &str) -> String {
         other => format!("target=\"{other}\""),
     };
     format!("{{kind=\"{kind}\",{target},at=\"{at}\",{end}=\"{until}\"}}")
+}
+
+/// An operator's command.
+pub(super) fn admin(command: &str, arguments: &[&str], at: &str) -> String {
+    let arguments: Vec<String> = arguments.iter().copied().map(quoted).collect();
+    let arguments = arguments.join(",");
+    format!("{{kind=\"admin\",command=\"{command}\",arguments=[{arguments}],at=\"{at}\"}}")
 }
 
 /// A text as a value of `--set`.
@@ -140,18 +150,22 @@ pub(super) enum Load<'a> {
     Ensemble,
     /// Tables are made at a Metastore.
     Tables,
+    /// Impala is queried.
+    Queries,
     /// Tables are made by way of Impala.
     Ddl,
-    /// Files with data are written.
-    Files,
+    /// Files with data are written to a nameservice.
+    Files(Option<&'a str>),
 }
 
 impl Load<'_> {
     /// Which nameservice is called.
     fn of(self) -> Option<String> {
         match self {
-            Load::Writers(of) | Load::Readers(of) | Load::NewClients(of) => of.map(str::to_string),
-            Load::Ensemble | Load::Tables | Load::Ddl | Load::Files => None,
+            Load::Writers(of) | Load::Readers(of) | Load::NewClients(of) | Load::Files(of) => {
+                of.map(str::to_string)
+            }
+            Load::Ensemble | Load::Tables | Load::Queries | Load::Ddl => None,
         }
     }
 
@@ -170,8 +184,9 @@ impl Load<'_> {
             Load::NewClients(of) => (vec![load(WRITES, fresh, of)], WRITES),
             Load::Ensemble => (vec![load(ZK_WRITES, "clients=3,pace=\"20ms\"", None)], ZK_WRITES),
             Load::Tables => (vec![load(TABLES, slowly, None)], TABLES),
+            Load::Queries => (vec![load(QUERIES, slowly, None)], QUERIES),
             Load::Ddl => (vec![load(DDL, slowly, None)], DDL),
-            Load::Files => (vec![load(FILES, slowly, None)], FILES),
+            Load::Files(of) => (vec![load(FILES, slowly, of)], FILES),
         }
     }
 }
@@ -252,6 +267,14 @@ impl Drill {
             Shows::Silence(least) => {
                 let gap = found.and_then(|one| one.measure.ack_gap).unwrap_or_default();
                 (least <= gap, format!("nobody is served for {} s", seconds(gap)))
+            }
+            Shows::Trouble(least) => {
+                let (span, more) = match found.map(|one| one.measure.rto) {
+                    Some(Rto::Lasted(span)) => (span, ""),
+                    Some(Rto::LongerThan(span)) => (span, ", until the run ends"),
+                    None => (SimDuration::ZERO, ""),
+                };
+                (least <= span, format!("calls fail or hang for {} s{more}", seconds(span)))
             }
             Shows::FailedCalls => {
                 let failed = found.map_or(0, |one| one.measure.failed);

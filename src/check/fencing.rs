@@ -6,7 +6,7 @@
 
 use super::Family;
 use super::design::{Design, Nameservice};
-use super::drill::{ACTIVE, Drill, Load, Shows, fault, hadoop};
+use super::drill::{ACTIVE, Drill, Load, Shows, admin, fault, hadoop};
 use super::finding::{Finding, Rule, Severity};
 use crate::scenario::Said;
 use crate::scenario::fencing::{Line, lines};
@@ -69,7 +69,7 @@ const SCRIPT: Rule = Rule {
     title: "whether fencing works depends on a script that is not here",
     because: "shell(…) succeeds if its command exits with 0, and has no time-out \
               (ShellCommandFencer)",
-    shown: false,
+    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -390,12 +390,18 @@ impl Fencing<'_> {
             Method::Script(command) => Some(command),
             Method::Ssh | Method::Nothing | Method::Class | Method::Unreadable(_) => None,
         })?;
-        Some(Finding::about(&SCRIPT, self.said()).says(
+        let finding = Finding::about(&SCRIPT, self.said()).says(
             format!(
                 "Unknown: if `{command}` fails or hangs while the old active's host is dead, \
                  nobody is promoted. Here it is taken to succeed."
             ),
             "try the command against a host without power, and look at its exit status",
-        ))
+        );
+        let faults = [
+            admin("fencing-scripts", &["failure"], "5s"),
+            fault("power-loss", "active-namenode", "10s", "never"),
+        ];
+        let injury = "the active NameNode's host loses power, and the script fails";
+        self.shown(finding, Drill::new(injury, self.writers(), &faults, Shows::Outage))
     }
 }

@@ -9,8 +9,10 @@ use std::net::IpAddr;
 
 use super::Family;
 use super::design::{Design, Origin};
+use super::drill::{Drill, FAULTS, Load, Shows, fault};
 use super::failover::same_host;
 use super::finding::{Finding, Rule, Severity};
+use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 use crate::scenario::complaint::nearest;
 use crate::scenario::import::host_and_port;
@@ -38,7 +40,7 @@ const ADDRESSES_MOVE: Rule = Rule {
     because: "a pod that is replaced keeps its name and gets another address; a JVM keeps the old \
               one for networkaddress.cache.ttl, 30 s by stock, and some connections for longer \
               (C11)",
-    shown: false,
+    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -71,12 +73,13 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     }
     let moving = design.said.iter().find(|said| said.value.contains(".svc.cluster.local"));
     let moves = moving.map(|said| {
-        Finding::about(&ADDRESSES_MOVE, Some(said)).says(
+        let finding = Finding::about(&ADDRESSES_MOVE, Some(said)).says(
             "After a pod was replaced, daemons and clients dial its old address until their JVM \
              has forgotten it, 30 s by stock. Until then it is as good as down.",
             "a Service with an address of its own for each pod, or a networkaddress.cache.ttl of \
              5 in java.security of every daemon and client",
-        )
+        );
+        Finding { drill: pods_replaced(design), ..finding }
     });
     let services = nameservices(design);
     if services.is_empty() {
@@ -100,6 +103,17 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         design.all_of("dfs.namenode.http-address").filter_map(|said| two_hosts(design, said)),
     );
     found
+}
+
+/// The journals come back at once, elsewhere; the fault lasts as long as JVMs keep an address.
+fn pods_replaced(design: &Design<'_>) -> Option<Drill> {
+    let services = design.nameservices();
+    let service = services.iter().find(|one| one.filer.is_none() && !one.journals.is_empty())?;
+    let remembered = |span| fault("new-address", "jn-majority", "10s", span);
+    let injury = "the pods of most JournalNodes are replaced";
+    let shows = Shows::Silence(SimDuration::from_secs(30));
+    let drill = Drill::new(injury, Load::Writers(service.name), &[remembered("30s")], shows);
+    Some(drill.advice(vec![format!("{FAULTS}[{}]", remembered("5s"))]))
 }
 
 /// The ids of all nameservices that the files name.

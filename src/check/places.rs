@@ -36,6 +36,13 @@ const SITE: Rule = Rule {
               a majority when either is lost (C04)",
     shown: true,
 };
+const DOMAIN: Rule = Rule {
+    id: "places/one-domain",
+    severity: Severity::Warning,
+    title: "one feed, chiller or switch holds what a failover needs",
+    because: "racks that depend on one thing fail as one, however many they are (C14)",
+    shown: true,
+};
 const ELECTION: Rule = Rule {
     id: "places/zookeeper-together",
     severity: Severity::Warning,
@@ -47,8 +54,8 @@ const ELECTION: Rule = Rule {
 
 pub(super) const FAMILY: Family = Family {
     name: "places",
-    about: "what one host, rack or site takes along",
-    rules: &[&HOST, &RACK, &SITE, &ELECTION],
+    about: "what one host, rack, site or domain takes along",
+    rules: &[&HOST, &RACK, &SITE, &DOMAIN, &ELECTION],
     find,
 };
 
@@ -76,8 +83,8 @@ pub(super) fn serves_without(
     elects && met(&to_write(service), lost)
 }
 
-/// Every host, rack and site, the smallest first; of a single rack or site nothing can be said.
-fn places<'a>(design: &Design<'a>) -> [Vec<Place<'a>>; 3] {
+/// Every host, rack, site and domain; of a single rack or site nothing can be said.
+fn places<'a>(design: &Design<'a>) -> [Vec<Place<'a>>; 4] {
     let topology = &design.scenario.topology;
     let hosts_where =
         |is: &dyn Fn(usize) -> bool| (0..topology.hosts.len()).filter(|at| is(*at)).collect();
@@ -94,13 +101,18 @@ fn places<'a>(design: &Design<'a>) -> [Vec<Place<'a>>; 3] {
         Place { kind: "site", name: &site.name, hosts }
     });
     let of_several = |kind: Vec<Place<'a>>| if kind.len() < 2 { Vec::new() } else { kind };
-    [hosts.collect(), of_several(racks.collect()), of_several(sites.collect())]
+    let domains = topology.domains.iter().map(|domain| Place {
+        kind: "domain",
+        name: &domain.name,
+        hosts: domain.hosts.iter().copied().collect(),
+    });
+    [hosts.collect(), of_several(racks.collect()), of_several(sites.collect()), domains.collect()]
 }
 
 fn of_service(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Finding> {
     let ends = |lost: &BTreeSet<usize>| !serves_without(design, service, lost);
     let alone = |host: usize| ends(&BTreeSet::from([host]));
-    let [hosts, racks, mut sites] = places(design);
+    let [hosts, racks, mut sites, domains] = places(design);
     if design.of_role("site-failover").next().is_some() {
         sites.clear(); // another site has a cluster of its own, and somebody leads users there
     }
@@ -117,7 +129,7 @@ fn of_service(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Finding> {
     }
     // What a smaller place does is not said again of a larger one.
     let mut said: Vec<&Place<'_>> = Vec::new();
-    for (rule, places) in [(&RACK, &racks), (&SITE, &sites)] {
+    for (rule, places) in [(&RACK, &racks), (&SITE, &sites), (&DOMAIN, &domains)] {
         for place in places.iter().filter(|place| ends(&place.hosts)) {
             let smaller = said.iter().any(|other| other.hosts.is_subset(&place.hosts));
             if !smaller && !place.hosts.iter().any(|host| alone(*host)) {
@@ -209,6 +221,7 @@ fn finding(
     let instead = match kind {
         "host" => "so many voters on other hosts that a majority is left without this one",
         "rack" => "voters in three racks, no rack with half of them",
+        "domain" => "voters on three feeds, chillers or switches, none with half of them",
         _ => "voters moved to a third site, until no site has half of them",
     };
     // Whoever was active at the start, it is one of those that will be lost.

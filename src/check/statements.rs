@@ -6,8 +6,9 @@
 
 use super::Family;
 use super::design::{Design, Origin};
-use super::drill::{Drill, Load, Shows, fault, quoted, seconds};
+use super::drill::{Drill, Load, Shows, admin, fault, quoted, seconds};
 use super::finding::{Finding, Rule, Severity};
+use super::voters::more;
 use crate::engine::time::SimDuration;
 use crate::scenario::import::read_timeout;
 use crate::scenario::model::Placed;
@@ -41,7 +42,7 @@ const ASYNCHRONOUS: Rule = Rule {
     title: "the database acknowledges what no replica has",
     because: "a replica that is promoted lacks what it had not received; with semi-synchronous \
               replication a commit waits for it, for rpl_semi_sync_master_timeout at most",
-    shown: false,
+    shown: true,
 };
 const ONE_CATALOGD: Rule = Rule {
     id: "statements/one-catalogd",
@@ -57,7 +58,7 @@ const ONE_STATESTORED: Rule = Rule {
     title: "one statestored",
     because: "queries go on without it, but nobody hears of daemons that come or go, and no other \
               catalogd becomes active",
-    shown: false,
+    shown: true,
 };
 
 const SOON_ALONE: Rule = Rule {
@@ -83,7 +84,7 @@ const EVEN_GROUP: Rule = Rule {
     title: "an even number of database servers that vote",
     because: "a group writes with a majority of its members: one more than an odd number tolerates \
               no further loss, and two halves both stop",
-    shown: false,
+    shown: true,
 };
 const NO_REDISPATCH: Rule = Rule {
     id: "statements/no-redispatch",
@@ -106,7 +107,7 @@ const UNCHECKED: Rule = Rule {
     severity: Severity::Warning,
     title: "a balancer that checks nobody",
     because: "HAProxy checks a server only if its line says check; else it is never taken for down",
-    shown: false,
+    shown: true,
 };
 const RARE_CHECKS: Rule = Rule {
     id: "statements/rare-checks",
@@ -139,7 +140,7 @@ const NO_BACKUP: Rule = Rule {
     title: "replicas of a database, and nobody who takes backups",
     because: "replicas copy a mistake at once; the way back from it, or from the loss of all \
               disks, is a base backup and the archived log",
-    shown: false,
+    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -174,6 +175,8 @@ const PATIENCE_MAX: SimDuration = SimDuration::from_secs(120);
 const SOUND_TIMEOUT: &str = "60s";
 /// Longer than that no dead server should get clients.
 const DELAY_LOOP_MAX: SimDuration = SimDuration::from_secs(20);
+/// Whoever looks at all has seen a dead server by then.
+const NOTICED_WITHIN: SimDuration = SimDuration::from_secs(15);
 /// A replica's host may pause for so long and be none the worse.
 const HICCUP: SimDuration = SimDuration::from_secs(5);
 const SEMI_SYNC: &str = "rpl_semi_sync_master_enabled";
@@ -230,12 +233,24 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.push(finding.shown_by(drill.advice(advice)));
     }
     if count("statestored") == 1 {
-        found.push(Finding::missing(&ONE_STATESTORED, None).says(
-            "While it is down a dead daemon is met by every query that is given to it.",
-            "a second statestored, and --enable_statestored_ha on all",
-        ));
+        found.push(one_statestored(design));
     }
     found
+}
+
+fn one_statestored(design: &Design<'_>) -> Finding {
+    let finding = Finding::missing(&ONE_STATESTORED, None).says(
+        "While it is down a dead daemon is met by every query that is given to it.",
+        "a second statestored, and --enable_statestored_ha on all",
+    );
+    let Some(daemon) = design.of_role("impalad").skip(1).last() else { return finding };
+    let faults = [
+        fault("kill", "active-statestored", "10s", "never"),
+        fault("kill", &daemon.name, "70s", "never"),
+    ];
+    let injury = "the statestored is killed, and a minute later an Impala daemon";
+    let drill = Drill::new(injury, Load::Queries, &faults, Shows::Trouble(NOTICED_WITHIN));
+    finding.shown_by(drill.advice(vec![another(design, "statestored")]))
 }
 
 /// One more of a role that has one. Whoever runs on a host of the operator's files is not counted
@@ -273,19 +288,34 @@ fn replicated<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Placed> {
 
 /// A person makes a replica the primary.
 fn promotion(replica: &Placed, at: &str) -> String {
-    let name = quoted(&replica.name);
-    format!("{{kind=\"admin\",command=\"database-promote\",arguments=[{name}],at=\"{at}\"}}")
+    admin("database-promote", &[&replica.name], at)
 }
 
 fn asynchronous(design: &Design<'_>) -> Option<Finding> {
     let mut databases = replicated(design);
-    let reads = design.reads(databases.next()?, SEMI_SYNC);
-    databases.next().filter(|_| reads.text == "OFF")?;
-    Some(Finding::about(&ASYNCHRONOUS, design.written(&reads)).says(
+    let primary = databases.next()?;
+    let reads = design.reads(primary, SEMI_SYNC);
+    let replica = databases.next().filter(|_| reads.text == "OFF")?;
+    let finding = Finding::about(&ASYNCHRONOUS, design.written(&reads)).says(
         "When the primary is lost and the replica takes its place, the newest tables are gone \
          although their clients were told that they are there.",
         format!("{SEMI_SYNC} = ON"),
-    ))
+    );
+    Some(finding.shown_by(hiccup(primary, replica).advice(vec![
+        format!("config.mysql.{SEMI_SYNC}=ON"),
+        format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000"),
+    ])))
+}
+
+/// The primary is lost while its replica pauses.
+fn hiccup(primary: &Placed, replica: &Placed) -> Drill {
+    let faults = [
+        fault("silence", &replica.name, "10s", "7s"),
+        fault("power-loss", &primary.name, "15s", "never"),
+        promotion(replica, "18s"),
+    ];
+    let injury = "the replica's host is silent for 7 s, and the primary's loses power meanwhile";
+    Drill::new(injury, Load::Tables, &faults, Shows::Forgotten)
 }
 
 /// An operator's files do not say who takes backups; a topology does.
@@ -294,11 +324,14 @@ fn no_backup(design: &Design<'_>) -> Option<Finding> {
     let has_replica = databases.nth(1).is_some();
     let is_alone = design.of_role("database-backup").next().is_none();
     (design.origin == Origin::Scenario && has_replica && is_alone).then(|| {
-        Finding::missing(&NO_BACKUP, None).says(
+        let mistake = [admin("database-damage", &[], "10s")];
+        let injury = "a table loses its rows by mistake";
+        let finding = Finding::missing(&NO_BACKUP, None).says(
             "A DELETE without WHERE is at every replica within a second, and no server has the \
              rows any more.",
             "a database-backup on a host of its own, and a restore that is tried now and then",
-        )
+        );
+        finding.shown_by(Drill::new(injury, Load::Tables, &mistake, Shows::Forgotten))
     })
 }
 
@@ -308,13 +341,7 @@ fn soon_alone(design: &Design<'_>) -> Option<Finding> {
     let replica = databases.next().filter(|_| design.reads(primary, SEMI_SYNC).text == "ON")?;
     let reads = design.reads(primary, SEMI_SYNC_TIMEOUT);
     let patience = reads.span.filter(|span| *span < HICCUP)?;
-    let faults = [
-        fault("silence", &replica.name, "10s", "7s"),
-        fault("power-loss", &primary.name, "15s", "never"),
-        promotion(replica, "18s"),
-    ];
-    let injury = "the replica's host is silent for 7 s, and the primary's loses power meanwhile";
-    let drill = Drill::new(injury, Load::Tables, &faults, Shows::Forgotten);
+    let drill = hiccup(primary, replica);
     let finding = Finding::about(&SOON_ALONE, design.written(&reads)).says(
         format!(
             "A replica that pauses for {} s is waited for no longer. If the primary is lost \
@@ -356,7 +383,17 @@ fn even_group(design: &Design<'_>) -> Option<Finding> {
             members / 2 - 1,
             members - 1
         );
-        Finding::about(&EVEN_GROUP, Some(said)).says(consequence, "one member more, or one less")
+        let finding = Finding::about(&EVEN_GROUP, Some(said));
+        let finding = finding.says(consequence, "one member more, or one less");
+        let votes = |one: &&Placed| !design.reads(one, GROUP_NAME).text.is_empty();
+        let voters: Vec<&Placed> = design.of_role("database").filter(votes).collect();
+        if voters.len() != members {
+            return finding; // Galera has no model; or the files name other hosts than its members
+        }
+        let half = voters[members / 2..].iter().map(|one| fault("kill", &one.name, "10s", "never"));
+        let injury = "half of the members are killed";
+        let drill = Drill::new(injury, Load::Tables, &half.collect::<Vec<_>>(), Shows::Outage);
+        finding.shown_by(drill.advice(more(design, "database", 1)))
     })
 }
 
@@ -378,10 +415,17 @@ fn balancer(design: &Design<'_>) -> Vec<Finding> {
     }
     let checks = design.reads(proxy, "check");
     if checks.text == "no" {
-        found.push(Finding::about(&UNCHECKED, design.written(&checks)).says(
+        let finding = Finding::about(&UNCHECKED, design.written(&checks)).says(
             "A dead server goes on to get its share of the clients until a person takes it out.",
             "server NAME HOST:9083 check inter 2s fall 3 rise 2",
-        ));
+        );
+        let faults = [
+            fault("kill", "busiest-metastore", "10s", "never"),
+            r#"{kind="restart",target="hms-client",at="30s",down="1s",pause="1s"}"#.to_string(),
+        ];
+        let injury = "a Metastore's process is killed, and 20 s later clients connect anew";
+        let drill = Drill::new(injury, Load::Tables, &faults, Shows::Trouble(NOTICED_WITHIN));
+        found.push(finding.shown_by(drill.advice(vec!["config.haproxy.check=yes".to_string()])));
     }
     found
 }

@@ -41,7 +41,7 @@ const OF_HADOOP_2: Rule = Rule {
     title: "a stock session that differs between releases, and is not granted in one",
     because: "where nothing is set, Hadoop 2 asks for 5 s and Hadoop 3 for 10 s; a server grants \
               between 2 and 20 ticks",
-    shown: false,
+    shown: true,
 };
 const SHORT: Rule = Rule {
     id: "timeouts/session-short",
@@ -57,7 +57,7 @@ const LONG: Rule = Rule {
     title: "locks of the dead may live for long",
     because: "a client that dies keeps its ephemeral nodes for as long as it asked for, up to \
               maxSessionTimeout",
-    shown: false,
+    shown: true,
 };
 const HEALTH_SHORT: Rule = Rule {
     id: "timeouts/health-check-short",
@@ -95,7 +95,7 @@ const IMAGE_SLOW: Rule = Rule {
     title: "images travel slowly",
     because: "checkpoints and the return of a NameNode wait for the copy, and images grow with \
               the namespace (C20)",
-    shown: false,
+    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -174,6 +174,18 @@ impl View<'_> {
         Drill::new(injury, Load::Writers(self.service.name), &[fault], shows)
     }
 
+    fn freeze(&self, span: SimDuration, shows: Shows) -> Drill {
+        let injury = format!("the active NameNode's host stands still for {} s", seconds(span));
+        self.drill(&injury, fault("freeze", "active-namenode", "10s", &format!("{span}s")), shows)
+    }
+
+    /// A silence between two sessions shows which one counts, if they are far enough apart.
+    fn which_counts(&self, asked: SimDuration, given: SimDuration) -> Option<Drill> {
+        let (low, high) = (asked.min(given).scaled(6, 5), asked.max(given).scaled(3, 5));
+        let shows = if asked < given { Shows::NoFailover } else { Shows::Failover };
+        (low <= high).then(|| self.freeze(low.saturating_add(high).scaled(1, 2), shows))
+    }
+
     fn session(&self) -> Option<Finding> {
         let reads = self.design.reads(self.service.namenodes[0], SESSION);
         let (asked, (least, most)) = (reads.span?, granted(self.design)?);
@@ -181,10 +193,6 @@ impl View<'_> {
         let better = given.max(SESSION_STOCK).min(most).as_millis();
         let range = self.design.first_of(&["minSessionTimeout", "maxSessionTimeout", "tickTime"]);
         let said = self.design.written(&reads).or(range);
-        let freeze = |span: SimDuration| {
-            let injury = format!("the active NameNode's host stands still for {} s", seconds(span));
-            (injury, fault("freeze", "active-namenode", "10s", &format!("{span}s")))
-        };
         if given != asked && (!reads.stock || said.is_some()) {
             let zoo = match self.design.first_of(&["tickTime"]) {
                 None if self.design.origin != Origin::Scenario => " (by the stock tick of 2 s)",
@@ -202,14 +210,7 @@ impl View<'_> {
                 ),
                 format!("{} = {better}{or}", self.design.name_of(&reads)),
             );
-            // A silence between the two shows which one counts.
-            let (low, high) = (asked.min(given).scaled(6, 5), asked.max(given).scaled(3, 5));
-            if high <= low {
-                return Some(finding);
-            }
-            let (injury, fault) = freeze(low.saturating_add(high).scaled(1, 2));
-            let shows = if asked < given { Shows::NoFailover } else { Shows::Failover };
-            return Some(finding.shown_by(self.drill(&injury, fault, shows)));
+            return Some(Finding { drill: self.which_counts(asked, given), ..finding });
         }
         if reads.stock {
             return said.and_then(|said| self.session_of_hadoop_2(said, (least, most)));
@@ -217,8 +218,7 @@ impl View<'_> {
         if SESSION_LEAST <= given {
             return None;
         }
-        let (injury, fault) = freeze(given.saturating_add(s(4)));
-        let drill = self.drill(&injury, fault, Shows::Failover);
+        let drill = self.freeze(given.saturating_add(s(4)), Shows::Failover);
         let finding = Finding::about(&SHORT, said).says(
             format!(
                 "When the active NameNode's host stands still for more than {} s (a snapshot, a \
@@ -241,14 +241,17 @@ impl View<'_> {
         if given == SESSION_HADOOP_2 || self.design.origin != Origin::Upstream {
             return None;
         }
-        Some(Finding::about(&OF_HADOOP_2, Some(range)).says(
+        let finding = Finding::about(&OF_HADOOP_2, Some(range)).says(
             format!(
                 "{SESSION} is not set. If this is Hadoop 2, 5 s are asked for and {} s are \
                  granted: a dead host is noticed after that, give or take a third.",
                 seconds(given)
             ),
             format!("{SESSION} = 10000"),
-        ))
+        );
+        let asks = hadoop(SESSION, &SESSION_HADOOP_2.as_millis().to_string());
+        let drill = self.which_counts(SESSION_HADOOP_2, given).map(|drill| drill.set(asks));
+        Some(Finding { drill, ..finding })
     }
 
     fn health(&self) -> Option<Finding> {
@@ -350,13 +353,26 @@ impl View<'_> {
             return None;
         }
         let minutes = ((10 << 30) / rate).div_ceil(60);
-        Some(Finding::about(&IMAGE_SLOW, self.design.written(&reads)).says(
+        let finding = Finding::about(&IMAGE_SLOW, self.design.written(&reads)).says(
             format!(
                 "An image of 10 GiB takes {minutes} minutes. So long a checkpoint is under way, \
                  and so long a NameNode that lost its disk stays away."
             ),
             format!("{BANDWIDTH} = 52428800"),
-        ))
+        );
+        if !self.service.automatic {
+            return Some(finding);
+        }
+        let faults = [
+            fault("disk-wipe", "standby-namenode", "10s", "1s"),
+            fault("kill", "active-namenode", "130s", "never"),
+        ];
+        let injury = "the standby loses its disk, and two minutes later the active NameNode is \
+                      killed; at this rate the image takes longer than that";
+        let drill = Drill::new(injury, Load::Writers(self.service.name), &faults, Shows::Outage);
+        // Some 150 bytes each: it travels for 150 s.
+        let drill = drill.set(format!("sizes.namespace-inodes={rate}"));
+        Some(finding.shown_by(drill.advice(vec![hadoop(&reads.name, "52428800")])))
     }
 }
 
@@ -366,11 +382,21 @@ fn unlimited(design: &Design<'_>) -> Option<Finding> {
     if most <= SESSION_MOST {
         return None;
     }
-    Some(Finding::about(&LONG, Some(said)).says(
+    let finding = Finding::about(&LONG, Some(said)).says(
         format!(
             "A client that asks for it keeps its locks for up to {} minutes after its death.",
             most.as_millis() / 60_000
         ),
         "maxSessionTimeout = 60000, or what your slowest client needs",
-    ))
+    );
+    let services = design.nameservices();
+    let Some(service) = services.iter().find(|one| one.automatic) else { return Some(finding) };
+    let lost = fault("power-loss", "active-namenode", "10s", "never");
+    let injury = "the controllers ask for all of it, and the active NameNode's host loses power";
+    let drill = View { design, service }.drill(injury, lost, Shows::NoFailover);
+    let drill = drill.set(hadoop(SESSION, &most.as_millis().to_string()));
+    Some(
+        finding
+            .shown_by(drill.advice(vec!["config.zookeeper.maxSessionTimeout=60000".to_string()])),
+    )
 }

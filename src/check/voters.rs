@@ -112,7 +112,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 }
 
 /// So many more processes of a role, each on a host of its own.
-fn more(design: &Design<'_>, role: &str, count: usize) -> Vec<String> {
+pub(super) fn more(design: &Design<'_>, role: &str, count: usize) -> Vec<String> {
     let counted = design.all_of(role).find_map(|said| said.value.parse::<usize>().ok());
     vec![format!("topology.roles.{role}={}", counted.unwrap_or(0) + count)]
 }

@@ -19,6 +19,7 @@ use hadr::scenario::{Document, Loaded, Said, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
 use crate::cases::Disk;
+use crate::scenario::import_stack::import_files;
 use crate::{check_lines, field};
 
 /// Where a rule applies.
@@ -29,15 +30,23 @@ enum Case {
     Field(&'static str),
     /// The files of a sound cluster with these lines over them.
     Lines(&'static [&'static str]),
+    /// Files of Metastores and their database: names and texts.
+    Stack(&'static [(&'static str, &'static str)]),
 }
 
-use Case::{Field, Lines, Set};
+use Case::{Field, Lines, Set, Stack};
 
 const BASE: &str = "scenarios/cases/base.toml";
 const DATA: &str = "scenarios/cases/data/base.toml";
 const STACK: &str = "scenarios/cases/impala/base.toml";
 const METASTORES: &str = "scenarios/cases/metastore/base.toml";
 const NFS: &str = "scenarios/architectures/nfs-no-fencing.toml";
+const FOUR_DATABASES: &str = "<configuration>\
+    <property><name>hive.metastore.uris</name><value>thrift://m:9083</value></property>\
+    <property><name>javax.jdo.option.ConnectionURL</name>\
+    <value>jdbc:mysql://a:3306,b:3306,c:3306,d:3306/hive</value></property></configuration>";
+const FOUR_MEMBERS: &str = "[mysqld]\ngroup_replication_group_name = a\n\
+                            group_replication_group_seeds = a:1,b:1,c:1,d:1\n";
 const KEY: &str = "config.hdfs.dfs.ha.fencing.ssh.private-key-files=/k";
 
 /// One design for each rule that a scenario can show.
@@ -79,6 +88,10 @@ const CASES: &[(&str, Case)] = &[
     (
         "places/one-site",
         Set(BASE, &["topology.site=[{name=\"x\",racks=[\"a\"]},{name=\"y\",racks=[\"b\",\"c\"]}]"]),
+    ),
+    (
+        "places/one-domain",
+        Set(BASE, &["topology.domain=[{name=\"feed\",holds=[\"rack:a\",\"host:jn2\"]}]"]),
     ),
     ("places/zookeeper-together", Set(BASE, &["topology.roles.zookeeper.on=[\"rack:c\"]"])),
     (
@@ -141,6 +154,27 @@ const CASES: &[(&str, Case)] = &[
     ),
     ("statements/database-waited-for-ever", Set(METASTORES, &[])),
     ("statements/no-redispatch", Set(METASTORES, &["topology.roles.metastore-proxy=1"])),
+    ("statements/commits-do-not-wait", Set(METASTORES, &[])),
+    ("statements/replicas-are-no-backup", Set(METASTORES, &[])),
+    ("statements/one-statestored", Set(STACK, &[])),
+    (
+        "statements/even-group",
+        Stack(&[("hive-site.xml", FOUR_DATABASES), ("my.cnf", FOUR_MEMBERS)]),
+    ),
+    (
+        "statements/unchecked-servers",
+        Set(METASTORES, &["topology.roles.metastore-proxy=1", "config.haproxy.check=no"]),
+    ),
+    ("disks/shared-directory", Field("52-a-directory-for-two")),
+    ("disks/one-replica", Field("38-two-sites-by-rsync")),
+    ("fencing/script-unknown", Field("13-patient-connections")),
+    ("names/addresses-move", Field("19-pods")),
+    (
+        "timeouts/session-of-hadoop-2",
+        Lines(&["zoo.tickTime = 6000", "zoo.minSessionTimeout = 10000"]),
+    ),
+    ("timeouts/session-unlimited", Lines(&["zoo.maxSessionTimeout = 3600000"])),
+    ("timeouts/image-slow", Lines(&["dfs.image.transfer.bandwidthPerSec = 1048576"])),
     ("statements/dropped-without-a-word", Set(METASTORES, &["topology.roles.metastore-lvs=1"])),
 ];
 
@@ -165,6 +199,7 @@ fn reader<'a>(case: &'a Case, words: &'a Vocabulary) -> (Read<'a>, Origin) {
             (Box::new(read), Origin::Scenario)
         }
         Field(name) => of_files(field::import_folder(name, words).expect("an import"), words),
+        Stack(files) => of_files(import_files(files).expect("an import").0, words),
         Lines(changes) => of_files(check_lines::import_lines(changes, words), words),
     }
 }
@@ -222,7 +257,10 @@ Made from the rules themselves; `hadr list checks` prints them in short.
 * *Note*: as upstream ships it, and not what most people think.
 
 `--prove` runs the scenario behind a finding, and once more with the advice carried out. Rules
-without a tick rest on upstream's source: no scenario can express what they speak of.
+without a tick rest on upstream's source. Most are about how a file is read, which is over when a
+scenario begins; the model of ZooKeeper has no weights, oracle or trust in an empty disk; and what
+`statements/rare-checks` costs depends on where in the loop a server dies. A finding also goes
+without its scenario where the files lack what that needs: a NameNode, say, beside a zoo.cfg.
 ",
     );
     for family in FAMILIES {
@@ -247,8 +285,8 @@ const NOT_FOUND: &str = "
 Of the catalogue of misconfigurations C01 to C20 these are in none of the files: restarts of all
 JournalNodes at once (C15; see `scenarios/cases/jn-rolling-restart.toml`) and forced promotions in a
 runbook (C16). C12, C17 and C18 are about systems that are not modelled. A rack stands for its
-switch, since a topology has no other. What runs where is known from addresses; that two hosts are
-virtual machines of one is not.
+switch; what several share is a `[[topology.domain]]`. What runs where is known from addresses; that
+two hosts are virtual machines of one is not, until such a domain says so.
 ";
 
 #[test]
@@ -320,4 +358,9 @@ fn what_statements_need_is_shown() {
 #[test]
 fn disks_and_stock_values_are_shown() {
     prove(&["disks", "stock"]);
+}
+
+#[test]
+fn names_and_data_are_shown() {
+    prove(&["names", "data"]);
 }

@@ -18,6 +18,8 @@ use crate::engine::config::Key;
 
 const POSTGRESQL: &str = "postgresql";
 
+const GROUP_NAME: &str = "group_replication_group_name";
+
 /// The keys of one section, as they are found.
 pub(super) struct Keys {
     pub(super) section: &'static str,
@@ -78,8 +80,15 @@ impl Writing<'_> {
             let (database, postgres) = (DATABASE, quoted(POSTGRESQL));
             let _ = writeln!(out, "\n[topology.replace]\n{database} = {postgres}");
         }
+        // Only MySQL has groups: files that name one are not MariaDB's.
+        let has_group = keys.iter().any(|keys| keys.found.contains_key(GROUP_NAME));
         for keys in keys {
-            self.section(&mut out, keys, files.profile.as_deref());
+            let profile = match keys.family {
+                "hadoop" => files.profile.as_deref(),
+                "mysql" => has_group.then_some("mysql-8.4"),
+                _ => None,
+            };
+            self.section(&mut out, keys, profile);
         }
         self.workload(&mut out);
         for name in &self.cluster.by_hand {
@@ -126,8 +135,7 @@ impl Writing<'_> {
             return;
         }
         let _ = writeln!(out, "\n[config.{}]", keys.section);
-        let profile = profile.filter(|_| keys.family == "hadoop").or(keys.profile);
-        if let Some(profile) = profile {
+        if let Some(profile) = profile.or(keys.profile) {
             let _ = writeln!(out, "profile = {} # where nothing is said", quoted(profile));
         }
         for (name, (value, place)) in &keys.found {

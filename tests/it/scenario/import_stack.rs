@@ -37,7 +37,7 @@ postgresql:
 ";
 const FLAGS: &str = include_str!("../../../scenarios/architectures/example/impala.flags");
 
-fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario), String> {
+pub(crate) fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario), String> {
     let words = Vocabulary::of(&Registry::builtin());
     let one = |name: &str| files.iter().any(|file| file.0 == name).then(|| name.to_string());
     let list = |name: &str| one(name).into_iter().collect();

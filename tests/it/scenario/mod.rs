@@ -8,7 +8,7 @@ mod complaints;
 mod docs;
 mod hostile;
 mod import;
-mod import_stack;
+pub(crate) mod import_stack;
 mod schema;
 mod typed;
 
