@@ -10,7 +10,6 @@ use std::sync::Arc;
 use super::common::print;
 use super::which::WhichRun;
 use super::{Failure, Outcome, replay};
-use crate::engine::id::ProcessId;
 use crate::engine::note::Stamped;
 use crate::runner::{Session, Watch};
 use crate::scenario::Vocabulary;
@@ -42,10 +41,7 @@ fn lines(which: &WhichRun, registry: &Registry) -> Result<Vec<(Stamped, String)>
     let watch = Watch { history: true, ..Watch::default() };
     let history = which.simulate(registry.clone(), watch)?.history;
     let line = |entry: Stamped| {
-        let fact = crate::history::Fact::read(&entry.note);
-        let said = fact.map_or_else(String::new, |fact| format!("{fact:?}"));
-        let is_somebody = entry.by != ProcessId::NOBODY; // the run itself says that all has healed
-        let who = if is_somebody { names.world().process_name(entry.by) } else { "the run" };
+        let (who, said) = names.say(&entry).unwrap_or_default();
         (entry, format!("{:>14} s  {who:<10} {said}", entry.at.to_string()))
     };
     Ok(history.into_iter().map(line).collect())

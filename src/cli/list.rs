@@ -99,6 +99,7 @@ const FAULTS: &[(&str, &str)] = &[
     ("supervise", "somebody looks after the daemons: whichever is down is started"),
     ("admin", "an operator gives a command"),
     ("restore", "a process starts from a copy of another's files, or from an old one of its own"),
+    ("typo", "a process is restarted with one line of its configuration wrong"),
 ];
 
 pub(super) fn run(args: &ListArgs, registry: &Registry) -> Outcome {

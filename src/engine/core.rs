@@ -238,6 +238,7 @@ pub(super) struct Core {
     pub(super) racks: Vec<(String, SiteId)>,
     /// Name and region.
     pub(super) sites: Vec<(String, String)>,
+    pub(super) domains: BTreeMap<String, Vec<HostId>>,
     pub(super) net: Net,
     pub(super) conns: Vec<Connection>,
     pub(super) conns_free: Vec<u32>,
@@ -297,6 +298,7 @@ impl Core {
             has_drift: false,
             racks: Vec::new(),
             sites: Vec::new(),
+            domains: BTreeMap::new(),
             net: Net::new(classes),
             conns: Vec::new(),
             conns_free: Vec::new(),

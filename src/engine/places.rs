@@ -51,6 +51,16 @@ impl World {
         self.hosts_where(|host| self.core.racks[host.rack.index()].0 == name)
     }
 
+    /// Says that these hosts depend on one thing, wherever they stand.
+    pub fn add_domain(&mut self, name: &str, hosts: Vec<HostId>) {
+        self.core.domains.insert(name.to_string(), hosts);
+    }
+
+    /// Hosts of such a domain, by its name.
+    pub fn hosts_in_domain(&self, name: &str) -> Vec<HostId> {
+        self.core.domains.get(name).cloned().unwrap_or_default()
+    }
+
     /// Hosts of a site, by its name.
     pub fn hosts_in_site(&self, name: &str) -> Vec<HostId> {
         self.hosts_where(|host| self.core.sites[host.site.index()].0 == name)

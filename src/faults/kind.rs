@@ -119,6 +119,14 @@ pub enum Kind {
     Supervise,
     /// A process is stopped, its volume replaced by a copy, and started.
     Restore(Backup),
+    /// A process is restarted with one line of its configuration wrong, and at the end once more
+    /// without it.
+    Typo {
+        /// Under its newest name.
+        key: String,
+        /// One that the key can take.
+        value: String,
+    },
 }
 
 /// The other side of a cut.
@@ -216,6 +224,7 @@ impl Kind {
             Kind::Admin { .. } => "admin",
             Kind::Supervise => "supervise",
             Kind::Restore(_) => "restore",
+            Kind::Typo { .. } => "typo",
         }
     }
 
@@ -245,6 +254,7 @@ impl Kind {
             | Kind::Restart { .. }
             | Kind::Admin { .. }
             | Kind::Supervise
+            | Kind::Typo { .. }
             | Kind::Restore(_) => false,
         }
     }
@@ -275,6 +285,7 @@ impl Kind {
             | Kind::ClockDrift { .. }
             | Kind::Admin { .. }
             | Kind::Supervise
+            | Kind::Typo { .. }
             | Kind::Restore(_) => false,
         }
     }
@@ -306,6 +317,7 @@ impl Kind {
             | Kind::DiskWipe { .. }
             | Kind::DiskCorrupt { .. }
             | Kind::Supervise
+            | Kind::Typo { .. }
             | Kind::ClockDrift { .. } => false,
         }
     }
@@ -336,6 +348,7 @@ impl Kind {
             | Kind::ClockDrift { .. }
             | Kind::Admin { .. }
             | Kind::Supervise
+            | Kind::Typo { .. }
             | Kind::Restore(_) => None,
         }
     }

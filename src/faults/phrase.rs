@@ -17,6 +17,7 @@ impl Group {
             Group::Host(name) => format!("host {name}"),
             Group::Rack(name) => format!("rack {name}"),
             Group::Site(name) => format!("site {name}"),
+            Group::Domain(name) => format!("domain {name}"),
             Group::Region(name) => format!("region {name}"),
             Group::RegionOf(site) => format!("the region of site {site}"),
             Group::Beside { role, whom } => format!("{role}@{}", whom.phrase()),
@@ -64,6 +65,7 @@ impl Kind {
                 return format!("an operator runs {}", words.join(" "));
             }
             Kind::Supervise => "is looked after",
+            Kind::Typo { key, value } => &format!("is restarted with {key} = {value}"),
             Kind::Restore(Backup::Of(_)) => "is restored from a copy",
             Kind::Restore(Backup::Taken(at)) => &format!("is restored as it was at {at} s"),
         };
@@ -78,6 +80,7 @@ impl Kind {
     pub const fn healed_phrase(&self) -> &'static str {
         match self {
             Kind::Kill | Kind::DiskWipe { .. } | Kind::DiskCorrupt { .. } => "is started again",
+            Kind::Typo { .. } => "is restarted as it was set up",
             Kind::Supervise => "is left to itself",
             Kind::Stop => "goes on (SIGCONT)",
             Kind::Freeze => "thaws",

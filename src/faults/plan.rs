@@ -44,6 +44,8 @@ pub enum Group {
     Region(String),
     /// The same of the region in which a site lies, whatever it is called.
     RegionOf(String),
+    /// Every host that depends on one feed of power, chiller or switch.
+    Domain(String),
     /// The processes of a role on the hosts of others: `sshd@active-namenode`.
     Beside {
         /// Which role.

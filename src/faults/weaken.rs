@@ -110,6 +110,7 @@ impl Kind {
             | Kind::ClockDrift { .. }
             | Kind::Admin { .. }
             | Kind::Supervise
+            | Kind::Typo { .. }
             | Kind::Restore(_) => Vec::new(),
         }
     }

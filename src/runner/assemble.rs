@@ -9,6 +9,7 @@ use crate::engine::dice::{Address, Purpose, Words, below, entity, weather, weath
 use crate::engine::disk::DiskOptions;
 use crate::engine::distributions::{Latency, log_normal};
 use crate::engine::net::{LinkClasses, LinkOptions};
+use crate::engine::process::Process;
 use crate::engine::time::SimDuration;
 use crate::engine::world::{Contention, HostOptions, ProcessOptions, World};
 use crate::scenario::Scenario;
@@ -93,6 +94,9 @@ pub(super) fn assemble(
             world.add_host(&host.name, racks[host.rack], options)
         })
         .collect();
+    for domain in &topology.domains {
+        world.add_domain(&domain.name, domain.hosts.iter().map(|host| hosts[*host]).collect());
+    }
     for ((one, other), wire) in &network.pairs {
         world.connect_sites(sites[*one], sites[*other], link(wire, None));
     }
@@ -163,13 +167,30 @@ pub(super) fn assemble(
         build.service(&load.service);
     }
     for placed in population.all() {
-        let role = registry.role(&placed.built_by);
-        let role =
-            role.ok_or_else(|| format!("no system registers the role {}", placed.built_by))?;
-        build.system = registry.system_of(role.name).map_or("", |system| system.name);
-        let blueprint = (role.build)(&mut build, placed)
-            .map_err(|why| format!("{} cannot be built: {why}", placed.name))?;
-        world.install(placed.process, blueprint);
+        world.install(placed.process, blueprint(placed, &mut build, registry)?);
+    }
+    if let Some(plant) =
+        scenario.plants.iter().find(|plant| is_absent(plant, &population, registry))
+    {
+        return Err(format!("{plant} is a bug of a system of which this design has no process"));
     }
     Ok(Assembled { world, population, names })
+}
+
+/// What every start of a process takes a copy of.
+pub(super) fn blueprint(
+    placed: &Placed,
+    build: &mut Build<'_>,
+    registry: &Registry,
+) -> Result<Box<dyn Process>, String> {
+    let role = registry.role(&placed.built_by);
+    let role = role.ok_or_else(|| format!("no system registers the role {}", placed.built_by))?;
+    build.system = registry.system_of(role.name).map_or("", |system| system.name);
+    (role.build)(build, placed).map_err(|why| format!("{} cannot be built: {why}", placed.name))
+}
+
+/// Whether a plant could change nothing, so that a search for it would pass in vain.
+fn is_absent(plant: &str, population: &Population, registry: &Registry) -> bool {
+    let systems = population.all().iter().filter_map(|one| registry.system_of(&one.built_by));
+    !systems.flat_map(|system| system.plants.iter().copied().flatten()).any(|one| one.name == plant)
 }

@@ -22,6 +22,7 @@ mod story;
 mod targets;
 pub mod trace;
 pub mod warm;
+mod words;
 
 pub use finish::Watched;
 pub use lineage::Lineage;

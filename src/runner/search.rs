@@ -10,6 +10,7 @@ use super::behaviour::Behaviour;
 use super::session::{Session, Watch};
 use crate::engine::time::SimTime;
 use crate::faults::{Fault, Injury};
+use crate::oracle::sometimes::Reached;
 use crate::oracle::{Gap, Violation};
 use crate::scenario::Scenario;
 use crate::systems::Registry;
@@ -29,6 +30,8 @@ pub struct Judged {
     pub injuries: Vec<Injury>,
     /// Where it has been, the audit not included.
     pub behaviour: Behaviour,
+    /// What it came to, of all that should happen sometimes.
+    pub reached: Reached,
     /// Where the run ended, the audit not included.
     pub ended_at: SimTime,
     /// Events dispatched.
@@ -125,6 +128,7 @@ impl Session {
             gaps,
             injuries: self.injuries.fates(),
             behaviour,
+            reached: self.reached,
             ended_at,
             events: self.world.events(),
             given_up: self.world.limit_hit().is_some(),

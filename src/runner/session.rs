@@ -116,7 +116,7 @@ impl Session {
             resources: names.resources.clone().into(),
             services: names.services.clone().into(),
         });
-        let injuries = Injuries::plan(&scenario, seed);
+        let injuries = Injuries::plan(&scenario, names.clone(), seed);
         let audit_names: Vec<NoteName> =
             registry.roles().filter_map(|role| role.client).map(|spec| spec.audit_ended).collect();
         Ok(Session {
@@ -151,6 +151,12 @@ impl Session {
     /// history is the same.
     pub fn never_rest(&mut self) {
         self.world.never_rest();
+    }
+
+    /// An entry of a history of this scenario for people: who noted it, and what it says.
+    pub fn say(&self, entry: &Stamped) -> Option<(String, String)> {
+        let fact = Fact::read(&entry.note)?;
+        Some(self.story.say(entry.by, &fact, (&self.world, &self.names)))
     }
 
     /// The present.
@@ -395,10 +401,7 @@ impl Session {
         }
         let who = (&*self.population, &*self.registry, &self.claims);
         self.injuries.on_fact(entry, &fact, &self.world, &who);
-        let Session { story, world, names, .. } = self;
-        story.fact(entry, &fact, &names.resources, |process| {
-            world.process_name(process).to_string()
-        });
+        self.story.fact(entry, &fact, (&self.world, &self.names));
         if self.watch.history || self.watch.trace {
             self.history.push(*entry);
         }

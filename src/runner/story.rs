@@ -1,6 +1,6 @@
 //! Story: the run as lines for people.
 //!
-//! Here: which facts make a line, and what it says.
+//! Here: which facts make a line.
 //! Never here: colours, widths (that is `report`).
 //! Modelled on: a tired operator's incident log.
 
@@ -8,18 +8,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::record::{TimelineLine, Weight};
+use super::words::Words;
 use crate::engine::core::Life;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
+use crate::engine::world::World;
 use crate::history::{Fact, NoteName, Role};
-use crate::systems::{NoteSpec, Registry};
+use crate::systems::{Names, NoteSpec, Registry};
 
 /// A run that tells more has said enough.
 const LINES_MAX: usize = 20_000;
-
-/// A larger term is no count but a session's id, which says nothing to people.
-const TERM_TOLD_MAX: u64 = 0xffff_ffff;
 
 /// The lines so far.
 #[derive(Clone)]
@@ -62,47 +61,32 @@ impl Story {
         self.line((at, event), who, what, weight);
     }
 
-    pub(super) fn fact(
-        &mut self,
-        entry: &Stamped,
+    /// Who noted a fact, and what it says.
+    pub(super) fn say(
+        &self,
+        by: ProcessId,
         fact: &Fact,
-        resources: &[String],
-        name: impl Fn(ProcessId) -> String,
-    ) {
+        (world, names): (&World, &Names),
+    ) -> (String, String) {
+        let words = Words { world, names, notes: &self.specs };
+        (words.who(by).to_string(), words.say(fact))
+    }
+
+    pub(super) fn fact(&mut self, entry: &Stamped, fact: &Fact, known: (&World, &Names)) {
         if !self.told {
             return;
         }
-        let of = |index: u32| resources.get(index as usize).map_or("?", String::as_str);
-        let weight_of = |role: Role| match role {
-            Role::Active | Role::Leader => Weight::Step,
-            Role::Standby | Role::Follower | Role::Controller => Weight::Detail,
-        };
-        let (what, weight) = match *fact {
-            Fact::RoleClaimed { resource, role, term } => {
-                let counts = (1..=TERM_TOLD_MAX).contains(&term.0);
-                let term = if counts { format!(" (term {})", term.0) } else { String::new() };
-                let what = format!("{} of {}{term}", role.name(), of(resource.0));
-                (what, weight_of(role))
+        let weight = match *fact {
+            Fact::RoleClaimed { role, .. } | Fact::RoleLost { role, .. } => match role {
+                Role::Active | Role::Leader => Weight::Step,
+                Role::Standby | Role::Follower | Role::Controller => Weight::Detail,
+            },
+            Fact::Noted { name, .. } => {
+                let Some(spec) = self.specs.get(&name) else { return };
+                if spec.headline { Weight::Step } else { Weight::Detail }
             }
-            Fact::RoleLost { resource, role, .. } => {
-                (format!("no longer {} of {}", role.name(), of(resource.0)), weight_of(role))
-            }
-            Fact::Noted { name: note, fields } => {
-                let Some(spec) = self.specs.get(&note) else { return };
-                let process = |id: u64| name(ProcessId(u32::try_from(id).unwrap_or(u32::MAX)));
-                let weight = if spec.headline { Weight::Step } else { Weight::Detail };
-                (spec.say(fields, process), weight)
-            }
-            Fact::CopyPromoted { resource, position } => {
-                let what = format!("serves a copy of {} up to {}", of(resource.0), position.0);
-                (what, Weight::Step)
-            }
-            Fact::Formatted { resource } => {
-                (format!("has erased every copy of {}", of(resource.0)), Weight::Step)
-            }
-            Fact::Truncated { resource, position } => {
-                (format!("drops {} after {}", of(resource.0), position.0), Weight::Detail)
-            }
+            Fact::CopyPromoted { .. } | Fact::Formatted { .. } => Weight::Step,
+            Fact::Truncated { .. } => Weight::Detail,
             Fact::Invoked { .. }
             | Fact::Touched { .. }
             | Fact::Ended { .. }
@@ -132,7 +116,7 @@ impl Story {
             | Fact::Died { .. }
             | Fact::Healed => return,
         };
-        let who = name(entry.by);
+        let (who, what) = self.say(entry.by, fact, known);
         self.line((entry.at, entry.event), &who, what, weight);
     }
 

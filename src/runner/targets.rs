@@ -99,6 +99,7 @@ impl<'a> Targets<'a> {
             | Group::Rack(_)
             | Group::Site(_)
             | Group::Region(_)
+            | Group::Domain(_)
             | Group::RegionOf(_)
             | Group::Everything => {
                 let hosts = self.hosts_of(group, world);
@@ -122,6 +123,7 @@ impl<'a> Targets<'a> {
             Group::Rack(name) => world.hosts_in_rack(name),
             Group::Site(name) => world.hosts_in_site(name),
             Group::Region(name) => world.hosts_in_region(name),
+            Group::Domain(name) => world.hosts_in_domain(name),
             Group::RegionOf(site) => world.hosts_around(site),
             Group::Everything => world.hosts(),
         }

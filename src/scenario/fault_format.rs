@@ -9,7 +9,7 @@ use super::shape::{Field, Names, Shape};
 
 const GROUP: Shape = Shape::Text(
     "whom: a selector, a role, a process, \"everything\", or \"host:\", \"rack:\", \"site:\", \
-     \"region:\" and a name; a role@whom; of a target with a trigger also \"actor\"",
+     \"region:\", \"domain:\" and a name; a role@whom; of a target with a trigger also \"actor\"",
 );
 const GROUPS: Shape = Shape::Either(&[GROUP, Shape::List(&GROUP)]);
 
@@ -66,6 +66,7 @@ pub const KINDS: &[&str] = &[
     "admin",
     "supervise",
     "restore",
+    "typo",
 ];
 
 pub(super) const FAULT: &[Field] = &[
@@ -140,4 +141,6 @@ pub(super) const FAULT: &[Field] = &[
     Field::may("command", Shape::Name(Names::Command), "admin: which command"),
     Field::may("arguments", NAMES, "admin: its arguments"),
     Field::may("taken", Shape::Span, "restore: its own volume as it was at this time"),
+    Field::may("key", Shape::Text("a key of the target's configuration"), "typo: which line"),
+    Field::may("value", Shape::Scalar, "typo: what it says now"),
 ];

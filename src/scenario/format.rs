@@ -100,6 +100,11 @@ const TOPOLOGY: &[Field] = &[
     Field::may("site", Shape::List(&Shape::Table(SITE)), "data centres and their racks"),
     Field::may("host", Shape::List(&Shape::Table(HOST)), "hosts by name, and what runs there"),
     Field::may(
+        "domain",
+        Shape::List(&Shape::Table(DOMAIN)),
+        "what fails together, across racks and sites",
+    ),
+    Field::may(
         "replace",
         Shape::Map(Keys::Of(Names::Role), &Shape::Name(Names::Role)),
         "roles that another registered role builds: zkfc = \"my-controller\"",
@@ -121,6 +126,11 @@ const SITE: &[Field] = &[
     Field::must("name", NAME, "unique"),
     Field::may("region", NAME, "its city; the site's name if left out"),
     Field::may("racks", NAMES, "its racks; one, named like the site, if left out"),
+];
+
+const DOMAIN: &[Field] = &[
+    Field::must("name", NAME, "unique: of a feed of power, a chiller, a switch"),
+    Field::must("holds", NAMES, "who depends on it: \"host:\", \"rack:\" or \"site:\" and a name"),
 ];
 
 const HOST: &[Field] = &[

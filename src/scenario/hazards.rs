@@ -33,7 +33,7 @@ struct File {
 pub struct Hazard {
     /// For tables.
     pub name: String,
-    of: Domain,
+    of: Extent,
     kind: Harm,
     /// Mean time from a repair of one place to its next failure.
     #[serde(deserialize_with = "span::<_, 36_500>")]
@@ -48,10 +48,11 @@ pub struct Hazard {
 
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-enum Domain {
+enum Extent {
     Host,
     Rack,
     Site,
+    Domain,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize)]
@@ -105,9 +106,12 @@ impl Hazard {
     pub fn places(&self, design: &Scenario) -> Vec<Place> {
         let all = &design.topology;
         let groups: Vec<Group> = match self.of {
-            Domain::Host => all.hosts.iter().map(|one| Group::Host(one.name.clone())).collect(),
-            Domain::Rack => all.racks.iter().map(|one| Group::Rack(one.name.clone())).collect(),
-            Domain::Site => all.sites.iter().map(|one| Group::Site(one.name.clone())).collect(),
+            Extent::Host => all.hosts.iter().map(|one| Group::Host(one.name.clone())).collect(),
+            Extent::Rack => all.racks.iter().map(|one| Group::Rack(one.name.clone())).collect(),
+            Extent::Site => all.sites.iter().map(|one| Group::Site(one.name.clone())).collect(),
+            Extent::Domain => {
+                all.domains.iter().map(|one| Group::Domain(one.name.clone())).collect()
+            }
         };
         let users = design.hosts_in(&Group::Site(USERS.to_string()));
         let first_alike = |one: &Placed| {

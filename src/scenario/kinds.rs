@@ -4,9 +4,10 @@
 //! Never here: whom it strikes and when (`plan`).
 //! Modelled on: STYLE rule 18.
 
-use super::complaint::Wrong;
+use super::complaint::{Wrong, shortened};
 use super::fields::Fields;
 use super::plan::PlanReader;
+use super::settings::find;
 use super::tree::Node;
 use crate::engine::config::parse_span;
 use crate::engine::impair::Impairment;
@@ -43,11 +44,26 @@ fn own_fields(kind: &str) -> &'static [&'static str] {
         "clock-drift" => &["ppm"],
         "admin" => &["command", "arguments"],
         "restore" => &["from", "taken"],
+        "typo" => &["key", "value"],
         _ => &[],
     }
 }
 
 impl PlanReader<'_> {
+    fn typo(&self, key: &Node, value: &Node) -> Result<Kind, Wrong> {
+        let families = self.words.sections.iter().map(|section| section.family);
+        let rows = families.flat_map(|family| self.words.keys_of(family)).collect();
+        let (name, text) = (key.text().unwrap_or_default(), value.scalar().unwrap_or_default());
+        let Some(found) = find(&rows, name) else {
+            return Err(Wrong::unknown(key.place, "key", name, rows.keys().copied()));
+        };
+        found.key.check(&text).map_err(|why| {
+            let hint = "a daemon that cannot read its configuration does not start: use `kill`";
+            Wrong::at(value.place, format!("{name}: {}", shortened(&why))).hint(hint)
+        })?;
+        Ok(Kind::Typo { key: found.name, value: text })
+    }
+
     pub(super) fn kind(&self, fields: Fields<'_>) -> Result<Kind, Wrong> {
         let node = fields.node("kind").expect("the shape demands it");
         let name = node.text().unwrap_or_default();
@@ -145,6 +161,10 @@ impl PlanReader<'_> {
                 Kind::ClockDrift { ppm }
             }
             "supervise" => Kind::Supervise,
+            "typo" => self.typo(
+                needed("key", "key = \"ha.zookeeper.session-timeout.ms\"")?,
+                needed("value", "value = 1000")?,
+            )?,
             "admin" => {
                 let known = || self.words.commands.iter().map(|command| command.name);
                 let example = || format!("known: {}", known().collect::<Vec<_>>().join(", "));

@@ -84,12 +84,23 @@ pub struct Topology {
     pub racks: Vec<Rack>,
     /// Hosts, in racks.
     pub hosts: Vec<Host>,
+    /// What fails together, across racks and sites.
+    pub domains: Vec<Domain>,
     /// Processes, clients included, in the order in which they are started.
     pub processes: Vec<Placed>,
     /// What the wires are like.
     pub network: Network,
     /// What others' work costs ours.
     pub cpu: Cpu,
+}
+
+/// Hosts that have something in common that can fail: a feed of power, a chiller, a switch.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Domain {
+    /// Unique.
+    pub name: String,
+    /// Indices of hosts, ascending.
+    pub hosts: Vec<usize>,
 }
 
 /// A data centre.

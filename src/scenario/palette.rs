@@ -34,6 +34,7 @@ impl Scenario {
         let mut others = vec![Group::Everything];
         others.extend(roles.iter().chain(&targets).cloned());
         targets.extend(places);
+        targets.extend(self.topology.domains.iter().map(|one| Group::Domain(one.name.clone())));
 
         let marks = words.marks.iter().filter(|mark| mark.name != DISK_WRITE);
         let crash_points: Vec<String> = marks.map(|mark| mark.name.to_string()).collect();

@@ -214,8 +214,12 @@ impl PlanReader<'_> {
                     Group::Region(owned(name)),
                     self.topology.map(|t| t.sites.iter().map(|s| s.region.as_str()).collect()),
                 ),
+                "domain" => (
+                    Group::Domain(owned(name)),
+                    self.topology.map(|t| t.domains.iter().map(|d| d.name.as_str()).collect()),
+                ),
                 other => {
-                    let kinds = ["host", "rack", "site", "region", "region-of"];
+                    let kinds = ["host", "rack", "site", "region", "region-of", "domain"];
                     return Err(Wrong::unknown(place, "kind of place", other, kinds));
                 }
             };

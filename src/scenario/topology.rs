@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::cities::round_trip;
 use super::complaint::{Place, Wrong};
 use super::fields::{Fields, count_in};
-use super::model::{Cpu, Disk, Host, Link, Network, Placed, Rack, Restart, Site, Topology};
+use super::model::{Cpu, Disk, Domain, Host, Link, Network, Placed, Rack, Restart, Site, Topology};
 use super::tree::Node;
 use super::vocabulary::{RoleWord, Vocabulary};
 use crate::engine::distributions::Latency;
@@ -17,6 +17,13 @@ use crate::engine::time::SimDuration;
 
 /// As many hosts as the engine carries.
 const HOSTS_MAX: u32 = 16_384;
+
+/// A place, by its index.
+enum Where {
+    Host(usize),
+    Rack(usize),
+    Site(usize),
+}
 
 /// A topology that is being built.
 pub(super) struct Builder<'a> {
@@ -50,7 +57,8 @@ impl<'a> Builder<'a> {
         };
         let (sites, racks, hosts, processes) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         let cpu = read_cpu(root)?;
-        let topology = Topology { sites, racks, hosts, processes, network, cpu };
+        let topology =
+            Topology { sites, racks, hosts, domains: Vec::new(), processes, network, cpu };
         let mut builder = Builder {
             words,
             root,
@@ -70,6 +78,7 @@ impl<'a> Builder<'a> {
     /// The finished topology: processes in the order in which they start.
     pub(super) fn finish(mut self) -> Result<Topology, Wrong> {
         self.network()?;
+        self.domains()?;
         let order = |process: &Placed| {
             let place = self.words.roles.iter().position(|role| role.name == process.role);
             (place, process.load)
@@ -128,6 +137,35 @@ impl<'a> Builder<'a> {
             }
         }
         Ok(())
+    }
+
+    /// When all hosts are there, the clients' too.
+    fn domains(&mut self) -> Result<(), Wrong> {
+        let topology = self.root.table("topology");
+        for node in topology.map_or(&[][..], |fields| fields.items("domain")) {
+            let fields = Fields(node);
+            let name = fields.text("name").unwrap_or_default();
+            let taken = self.topology.domains.iter().any(|domain| domain.name == name);
+            check_name(fields.node("name"), name, taken)?;
+            let mut hosts = BTreeSet::new();
+            for held in fields.items("holds") {
+                hosts.extend(self.hosts_of(held)?);
+            }
+            let hosts = hosts.into_iter().collect();
+            self.topology.domains.push(Domain { name: name.to_string(), hosts });
+        }
+        Ok(())
+    }
+
+    /// Those of `host:h1`, `rack:a` or `site:dc1`.
+    fn hosts_of(&self, node: &Node) -> Result<Vec<usize>, Wrong> {
+        let Topology { hosts, racks, .. } = &self.topology;
+        let all = 0..hosts.len();
+        Ok(match self.place(node)? {
+            Where::Host(host) => vec![host],
+            Where::Rack(rack) => all.filter(|at| hosts[*at].rack == rack).collect(),
+            Where::Site(site) => all.filter(|at| racks[hosts[*at].rack].site == site).collect(),
+        })
     }
 
     /// Roles by count: those with hosts of their own first, then those that stand beside them.
@@ -208,33 +246,34 @@ impl<'a> Builder<'a> {
 
     /// A host named by `host:h1`, or a new one in a rack or site.
     fn host_at(&mut self, node: &Node, name: &str) -> Result<usize, Wrong> {
-        let text = node.text().unwrap_or_default();
-        let (kind, of) = text.split_once(':').unwrap_or(("", text));
-        match kind {
-            "host" => {
-                self.topology.hosts.iter().position(|host| host.name == of).ok_or_else(|| {
-                    let known = self.topology.hosts.iter().map(|host| host.name.as_str());
-                    Wrong::unknown(node.place, "host", of, known)
-                })
-            }
-            "rack" => {
-                let rack = self.rack(node, "rack:")?;
-                self.host(name, rack, node.place)
-            }
-            "site" => {
-                let site = self.topology.sites.iter().position(|site| site.name == of);
-                let site = site.ok_or_else(|| {
-                    let known = self.topology.sites.iter().map(|site| site.name.as_str());
-                    Wrong::unknown(node.place, "site", of, known)
-                })?;
+        let rack = match self.place(node)? {
+            Where::Host(host) => return Ok(host),
+            Where::Rack(rack) => rack,
+            Where::Site(site) => {
                 let racks = self.topology.racks.iter().enumerate();
                 let racks: Vec<usize> =
                     racks.filter(|(_, rack)| rack.site == site).map(|(index, _)| index).collect();
                 let turn = self.turns.entry(site).or_default();
-                let rack = racks[*turn % racks.len()];
                 *turn += 1;
-                self.host(name, rack, node.place)
+                racks[(*turn - 1) % racks.len()]
             }
+        };
+        self.host(name, rack, node.place)
+    }
+
+    fn place(&self, node: &Node) -> Result<Where, Wrong> {
+        let text = node.text().unwrap_or_default();
+        let (kind, of) = text.split_once(':').unwrap_or(("", text));
+        let among = |known: &mut dyn Iterator<Item = &str>| {
+            let mut passed = Vec::new();
+            let at = known.inspect(|name| passed.push(*name)).position(|name| name == of);
+            at.ok_or_else(|| Wrong::unknown(node.place, kind, of, passed))
+        };
+        let Topology { hosts, sites, .. } = &self.topology;
+        match kind {
+            "host" => among(&mut hosts.iter().map(|host| &*host.name)).map(Where::Host),
+            "rack" => self.rack(node, "rack:").map(Where::Rack),
+            "site" => among(&mut sites.iter().map(|site| &*site.name)).map(Where::Site),
             _ => Err(Wrong::at(node.place, format!("\"{text}\" is no place"))
                 .hint("write \"host:\", \"rack:\" or \"site:\" and a name")),
         }

@@ -37,6 +37,7 @@ impl Scenario {
                 | Group::Rack(_)
                 | Group::Site(_)
                 | Group::Region(_)
+                | Group::Domain(_)
                 | Group::RegionOf(_) => (!self.hosts_in(group).is_empty(), group.phrase()),
             };
             if !has {
@@ -60,13 +61,16 @@ impl Scenario {
 
     /// The hosts of a place; empty if it is none.
     pub(super) fn hosts_in(&self, place: &Group) -> Vec<usize> {
-        let Topology { sites, racks, hosts, .. } = &self.topology;
+        let Topology { sites, racks, hosts, domains, .. } = &self.topology;
         let rack = |host: &Host| &racks[host.rack];
         let site = |host: &Host| &sites[rack(host).site];
         let region_of = |name: &String| {
             sites.iter().find(|site| site.name == *name).map(|site| site.region.as_str())
         };
-        let is_there = |host: &Host| match place {
+        let is_there = |at: &usize, host: &Host| match place {
+            Group::Domain(name) => {
+                domains.iter().any(|one| one.name == *name && one.hosts.contains(at))
+            }
             Group::Host(name) => host.name == *name,
             Group::Rack(name) => rack(host).name == *name,
             Group::Site(name) => site(host).name == *name,
@@ -79,7 +83,7 @@ impl Scenario {
             | Group::Actor
             | Group::Everything => false,
         };
-        (0..).zip(hosts).filter(|(_, host)| is_there(host)).map(|(index, _)| index).collect()
+        (0..).zip(hosts).filter(|(at, host)| is_there(at, host)).map(|(index, _)| index).collect()
     }
 
     /// Whether it brings no faults of its own, but for what brings it up.

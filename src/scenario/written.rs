@@ -64,6 +64,7 @@ fn name(group: &Group) -> String {
         Group::Host(name) => format!("host:{name}"),
         Group::Rack(name) => format!("rack:{name}"),
         Group::Site(name) => format!("site:{name}"),
+        Group::Domain(name) => format!("domain:{name}"),
         Group::Region(name) => format!("region:{name}"),
         Group::RegionOf(site) => format!("region-of:{site}"),
         Group::Beside { role, whom } => format!("{role}@{}", name(whom)),
@@ -164,6 +165,7 @@ fn of_kind(kind: &Kind) -> Fields {
             let arguments: Vec<String> = arguments.iter().map(|word| text(word)).collect();
             vec![("command", text(command)), ("arguments", format!("[{}]", arguments.join(", ")))]
         }
+        Kind::Typo { key, value } => vec![("key", text(key)), ("value", text(value))],
         Kind::Restore(Backup::Of(from)) => vec![("from", group(from))],
         Kind::Restore(Backup::Taken(at)) => vec![("taken", span(*at))],
         Kind::Kill

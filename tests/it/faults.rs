@@ -41,8 +41,8 @@ fn run_seed(roles: &str, service: &str, faults: &str, seed: u64) -> Record {
     let loaded = load("faults.toml", &[], &Text(&text), &Vocabulary::of(&registry));
     let loaded = loaded.unwrap_or_else(|complaint| panic!("{complaint}"));
     let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
-    let session = Session::open(Arc::new(*scenario), registry, seed, Watch::default());
-    session.expect("it can be built").finish()
+    let watch = Watch { story: true, ..Watch::default() };
+    Session::open(Arc::new(*scenario), registry, seed, watch).expect("it can be built").finish()
 }
 
 /// The longest silence of the writer, in whole seconds.
@@ -284,4 +284,21 @@ fn every_message_that_is_sent_can_be_named() {
         let unknown = record.census.iter().find(|row| !known.contains(&row.kind));
         assert_eq!(unknown, None);
     }
+}
+
+/// Three seconds of silence end a session of two, and none of ten.
+#[test]
+fn a_typo_counts_for_its_process_until_it_is_taken_back() {
+    let expiries = |typo_for: &str| {
+        let faults = format!(
+            "[config.zookeeper]\ntickTime = 500\n\
+             [[fault]]\nkind = \"typo\"\ntarget = \"zk1\"\nkey = \"maxSessionTimeout\"\n\
+             value = 2000\nat = \"0s\"\n{typo_for}\n\
+             [[fault]]\nkind = \"stop\"\ntarget = \"zk-client\"\nat = \"60s\"\nfor = \"3s\"\n"
+        );
+        let record = run(&faults);
+        let late = record.timeline.iter().filter(|line| 75 < line.at.as_nanos() / 1_000_000_000);
+        late.filter(|line| line.what.ends_with("expires")).count()
+    };
+    assert_eq!([expiries("until = \"never\""), expiries("for = \"20s\"")], [1, 0]);
 }

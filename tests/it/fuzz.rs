@@ -108,7 +108,7 @@ const FOUND_SOON: [(&str, &[&str]); 7] = [
 fn what_breaks_a_design_without_its_plant_is_not_laid_to_the_plant() {
     let design = Design::of("impala-pairs");
     assert!(!design.search(2, 128).found.is_empty());
-    assert_eq!(design.search_planted("HDFS-3845", 2, 128).found, []);
+    assert_eq!(design.search_planted("IMPALA-14227", 2, 128).found, []);
 }
 
 #[test]

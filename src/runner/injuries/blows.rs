@@ -53,6 +53,7 @@ const fn hold_of(kind: &Kind) -> Option<Hold> {
         | Kind::ClockDrift { .. }
         | Kind::Admin { .. }
         | Kind::Supervise
+        | Kind::Typo { .. }
         | Kind::Restore(_) => return None,
     })
 }
@@ -133,6 +134,9 @@ impl Injuries {
                 let spec = targets.registry.commands().find(|spec| spec.name == command);
                 let given = spec.map(|spec| (spec.give)(world, targets.population, &arguments));
                 return any(&mut [given == Some(Ok(true))].into_iter());
+            }
+            Kind::Typo { key, value } => {
+                self.restart_with(Some((&key, &value)), processes, (world, targets));
             }
             Kind::Restore(backup) => {
                 let other = match backup {

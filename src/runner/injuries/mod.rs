@@ -8,9 +8,11 @@ mod blows;
 mod courses;
 mod pace;
 mod triggers;
+mod typos;
 mod wires;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use self::triggers::{Armed, Edge};
 use super::claims::Claims;
@@ -23,7 +25,7 @@ use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
 use crate::faults::{Backup, End, Fate, Fault, Injury, Kind, Trigger, Unstruck, When};
 use crate::scenario::Scenario;
-use crate::systems::{Population, Registry};
+use crate::systems::{Names, Population, Registry};
 
 /// A fault that is due and finds nobody looks again this often.
 const LOOK_AGAIN: SimDuration = SimDuration::from_millis(10);
@@ -78,6 +80,7 @@ pub(super) struct Injuries {
     agenda: BTreeMap<(SimTime, u32), Action>,
     planned: u32,
     seed: u64,
+    kit: Arc<typos::Kit>,
     /// Where the scenario's clock is at zero.
     zero: SimTime,
     /// The jitter that was drawn.
@@ -103,7 +106,8 @@ pub(super) struct Happened {
 }
 
 impl Injuries {
-    pub(super) fn plan(scenario: &Scenario, seed: u64) -> Injuries {
+    pub(super) fn plan(scenario: &Scenario, names: Names, seed: u64) -> Injuries {
+        let (plants, sizes) = (scenario.plants.clone(), scenario.sizes.clone());
         let zero = SimTime::START + scenario.run.warm_up;
         let address = Address { seed, lineage: 0, entity: entity("plan") };
         let word = weather_word(address, JITTER, 0);
@@ -114,6 +118,7 @@ impl Injuries {
             agenda: BTreeMap::new(),
             planned: 0,
             seed,
+            kit: Arc::new(typos::Kit { plants, sizes, names }),
             zero,
             put_off,
             explained: true,
@@ -257,7 +262,7 @@ impl Injuries {
                     });
                     self.states[index].pictures = all.collect();
                 }
-                Action::Heal(index) => self.heal(index, world, &mut happened),
+                Action::Heal(index) => self.heal(index, (world, &targets), &mut happened),
                 Action::Turn(index, nth) => {
                     self.turn((index, nth), world, &targets, &mut happened);
                 }
@@ -343,7 +348,12 @@ impl Injuries {
     }
 
     /// Takes it back, from the same whom it struck.
-    fn heal(&mut self, index: usize, world: &mut World, happened: &mut Happened) {
+    fn heal(
+        &mut self,
+        index: usize,
+        (world, targets): (&mut World, &Targets<'_>),
+        happened: &mut Happened,
+    ) {
         if self.states[index].over {
             return; // the one message was caught
         }
@@ -360,6 +370,9 @@ impl Injuries {
         }
         self.states[index].over = true;
         self.let_go(index, &found, world);
+        if let Kind::Typo { .. } = self.states[index].fault.kind {
+            self.restart_with(None, &found.processes, (world, targets));
+        }
         happened.healed.push(now);
         let phrase = self.states[index].fault.kind.healed_phrase().to_string();
         happened.lines.push((now, (found.phrase(world), phrase)));
