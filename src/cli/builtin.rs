@@ -67,6 +67,7 @@ const DISASTERS: Files = &[
     file!("disasters/sites/files-deleted.toml"),
     file!("disasters/sites/rack-loss.toml"),
     file!("disasters/sites/site-outage.toml"),
+    file!("disasters/sites/site-returns.toml"),
     file!("disasters/sites/site-loss.toml"),
     file!("disasters/sites/site-loss-ragged.toml"),
     file!("disasters/sites/site-loss-after-witness.toml"),

@@ -365,7 +365,7 @@ fn without_arguments_the_designs_that_come_with_it_are_compared() {
     let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
     let cells = summary["cells"].as_array().expect("cells");
     let lacking = cells.iter().filter(|cell| !cell["not_applicable"].is_null()).count();
-    assert_eq!((cells.len(), lacking), (7 * 19, 19), "{text}");
+    assert_eq!((cells.len(), lacking), (7 * 20, 22), "{text}");
 }
 
 /// A campaign that ran in parts, anywhere, is the campaign that ran here.

@@ -10,7 +10,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath, FileStatus};
-use super::api::distcp_job::{DistCpJob, JOB_PORT, JobMessage};
+use super::api::copy_job::{CopyJob, JOB_PORT, JobMessage};
 use super::streams::{DfsClient, Ended, Found};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::Failure;
@@ -207,7 +207,7 @@ impl DistCp {
         self.hdfs.start(ctx);
         let common = ctx.records::<Common>(COMMON).and_then(|file| file.last());
         self.common = common.map(|Common(snapshot)| *snapshot);
-        ctx.listen::<DistCpJob>(JOB_PORT);
+        ctx.listen::<CopyJob>(JOB_PORT);
         if !self.interval.is_zero() {
             let word = ctx.dice(FIRST_ROUND, u64::from(ctx.starts())).first();
             ctx.arm(uniform(SimDuration::ZERO, self.interval, word), Tag::new(ROUND));
@@ -245,7 +245,7 @@ impl DistCp {
         self.doing = Doing::Nothing;
         for (conn, _) in self.asked.extract_if(.., |(_, has_begun)| *has_begun) {
             if let Some(conn) = conn {
-                ctx.send::<DistCpJob>(conn, JobMessage::Ended(!self.failed));
+                ctx.send::<CopyJob>(conn, JobMessage::Ended(!self.failed));
             }
         }
         if self.failed {
@@ -438,8 +438,8 @@ impl Process for DistCp {
             Input::Connection(conn, event) => {
                 let taken = self.hdfs.on_connection(conn, event, ctx);
                 if let (false, ConnEvent::Message(slot)) = (taken, event) {
-                    if ctx.is::<DistCpJob>(slot) {
-                        ctx.take::<DistCpJob>(slot);
+                    if ctx.is::<CopyJob>(slot) {
+                        ctx.take::<CopyJob>(slot);
                         self.on_asked(Some(conn), ctx);
                     } else {
                         ctx.discard(slot); // it comes after its connection was given up
@@ -447,7 +447,7 @@ impl Process for DistCp {
                 }
             }
             Input::Admin(slot) => {
-                ctx.take::<DistCpJob>(slot);
+                ctx.take::<CopyJob>(slot);
                 self.on_asked(None, ctx);
             }
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}

@@ -1,6 +1,7 @@
 //! Backup: a job that brings to one Kudu the rows that have come to another, now and then.
 //!
 //! Here: its rounds: Spark starts, rows are scanned, those that are new are written.
+//! Whoever moves users between sites asks for one out of turn.
 //! Never here: how a cluster is called (`clients::kudu`); who uses the copy.
 //! Modelled on: `KuduBackup` with a diff scan, and `KuduRestore`, as a scheduler runs them.
 //! Left out: files between the two; deleted rows. What a diff scan would leave out travels.
@@ -14,10 +15,11 @@ use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
-use crate::engine::process::{ConnEvent, Input, Process, Tag};
+use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::Fact;
 use crate::systems::NoteSpec;
+use crate::systems::hdfs::api::copy_job::{CopyJob, JOB_PORT, JobMessage};
 
 /// A round is over.
 pub(super) const RESTORED: NoteSpec = NoteSpec {
@@ -47,7 +49,8 @@ const WRITERS: usize = 100;
 /// The job and its schedule.
 #[derive(Clone)]
 pub(super) struct KuduBackup {
-    interval: SimDuration,
+    /// None: it runs when somebody asks.
+    interval: Option<SimDuration>,
     start: SimDuration,
     tablets: Tablet,
     source: KuduClient,
@@ -63,16 +66,20 @@ pub(super) struct KuduBackup {
     last: u64,
     count: u64,
     failed: bool,
+    /// Who has asked for a round, and who is told of the one under way.
+    asking: Vec<Conn>,
+    told: Vec<Conn>,
 }
 
 impl KuduBackup {
     pub(super) fn new(
         config: &Config,
+        is_way_back: bool,
         tablets: Tablet,
         [source, target]: [KuduClientOptions; 2],
     ) -> KuduBackup {
         KuduBackup {
-            interval: config.get(keys::HADR_KUDU_BACKUP_INTERVAL),
+            interval: (!is_way_back).then(|| config.get(keys::HADR_KUDU_BACKUP_INTERVAL)),
             start: config.get(keys::HADR_KUDU_BACKUP_START),
             tablets,
             source: KuduClient::new(source),
@@ -86,12 +93,13 @@ impl KuduBackup {
             last: 0,
             count: 0,
             failed: false,
+            asking: Vec::new(),
+            told: Vec::new(),
         }
     }
 
     /// A scheduler does not begin a round while the last one goes on.
     fn begin(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.arm(self.interval, Tag::new(ROUND));
         if !self.starts && self.scans.is_empty() && self.writes.is_empty() {
             self.starts = true;
             let word = ctx.dice(JOB_START, self.last).first();
@@ -135,8 +143,15 @@ impl KuduBackup {
         }
         if self.writes.is_empty() {
             let age = ctx.now().monotonic.since(self.began);
-            let note = if std::mem::take(&mut self.failed) { FAILED } else { RESTORED };
+            let failed = std::mem::take(&mut self.failed);
+            let note = if failed { FAILED } else { RESTORED };
             ctx.note(Fact::Noted { name: note.note(), fields: [self.count, age.as_nanos(), 0, 0] });
+            for conn in self.told.drain(..) {
+                ctx.send::<CopyJob>(conn, JobMessage::Ended(!failed));
+            }
+            if !self.asking.is_empty() {
+                self.begin(ctx);
+            }
         }
     }
 
@@ -154,16 +169,28 @@ impl Process for KuduBackup {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
-                let word = ctx.dice(FIRST_ROUND, u64::from(ctx.starts())).first();
-                ctx.arm(uniform(SimDuration::ZERO, self.interval, word), Tag::new(ROUND));
+                ctx.listen::<CopyJob>(JOB_PORT);
+                if let Some(interval) = self.interval {
+                    let word = ctx.dice(FIRST_ROUND, u64::from(ctx.starts())).first();
+                    ctx.arm(uniform(SimDuration::ZERO, interval, word), Tag::new(ROUND));
+                }
             }
-            Input::Timer(Tag { kind: ROUND, .. }) => self.begin(ctx),
+            Input::Timer(Tag { kind: ROUND, .. }) => {
+                ctx.arm(self.interval.expect("it has a schedule"), Tag::new(ROUND));
+                self.begin(ctx);
+            }
             Input::Timer(Tag { kind: STARTED, .. }) => {
+                self.told.append(&mut self.asking);
                 (self.starts, self.began) = (false, ctx.now().monotonic);
                 (1..=self.tablets).for_each(|tablet| self.scan(tablet, 0, ctx));
             }
             Input::Timer(tag) if tag.kind < TARGET => self.source.on_timer(tag, ctx),
             Input::Timer(tag) => self.target.on_timer(tag, ctx),
+            Input::Connection(conn, ConnEvent::Message(slot)) if ctx.is::<CopyJob>(slot) => {
+                ctx.discard(slot);
+                self.asking.push(conn);
+                self.begin(ctx);
+            }
             Input::Connection(conn, event) => {
                 let is_own = self.source.on_connection(conn, event, ctx)
                     || self.target.on_connection(conn, event, ctx);

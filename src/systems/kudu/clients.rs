@@ -100,16 +100,19 @@ fn options(
 }
 
 fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let (source, own) = (placed.config.get(keys::HADR_KUDU_BACKUP_SOURCE), placed.group.as_deref());
-    if source.is_empty() || Some(source.as_str()) == own {
+    let (named, own) = (placed.config.get(keys::HADR_KUDU_BACKUP_SOURCE), placed.group.as_deref());
+    let is_way_back = Some(named.as_str()) == own;
+    let groups = build.population.of_role(MASTER).map(|master| master.group.as_deref());
+    let is_meant = |group: &Option<&str>| named.is_empty() || is_way_back || *group == Some(&named);
+    let Some(source) = groups.filter(is_meant).find(|group| *group != own) else {
         let key = keys::HADR_KUDU_BACKUP_SOURCE.name;
         return Err(format!("{}: {key} names no other group of {MASTER}s", placed.name));
-    }
+    };
     let of = |group| build.population.of_group(MASTER, group).collect();
-    let source = options(of(Some(&source)), placed, SOURCE)?;
+    let source = options(of(source), placed, SOURCE)?;
     let target = options(of(own), placed, TARGET)?;
     let tablets = tablets(build.size(TABLETS))?;
-    Ok(Box::new(KuduBackup::new(&placed.config, tablets, [source, target])))
+    Ok(Box::new(KuduBackup::new(&placed.config, is_way_back, tablets, [source, target])))
 }
 
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {

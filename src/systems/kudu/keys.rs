@@ -133,7 +133,8 @@ key_table! {
         sweep: (s(2), s(180)),
         mechanism: "kudu/client",
     }
-    /// Group of servers whose rows are copied; an operator's choice.
+    /// Group of servers whose rows are copied; empty: the other one. A job of this group itself is
+    /// the way back: it copies from the other one, when somebody asks. An operator's choice.
     HADR_KUDU_BACKUP_SOURCE: &'static str {
         name: "hadr.kudu-backup.source",
         unit: Plain,

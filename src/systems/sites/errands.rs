@@ -7,7 +7,7 @@
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent};
-use crate::systems::hdfs::api::distcp_job::{DistCpJob, JOB_PORT, JobMessage};
+use crate::systems::hdfs::api::copy_job::{CopyJob, JOB_PORT, JobMessage};
 use crate::systems::proxy::api::{HaproxyStats, STATS_PORT, StatsCommand};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ impl Errands {
 
     /// Has everything copied that these jobs copy.
     pub(super) fn copy(&mut self, jobs: &[ProcessId], ctx: &mut Ctx<'_>) {
-        let connect = |job: &ProcessId| (ctx.connect::<DistCpJob>(*job, JOB_PORT), Errand::Copy);
+        let connect = |job: &ProcessId| (ctx.connect::<CopyJob>(*job, JOB_PORT), Errand::Copy);
         self.0.extend(jobs.iter().map(connect));
     }
 
@@ -55,11 +55,11 @@ impl Errands {
                 return Some(None);
             }
             (ConnEvent::Connected, Errand::Copy) => {
-                ctx.send::<DistCpJob>(conn, JobMessage::Run);
+                ctx.send::<CopyJob>(conn, JobMessage::Run);
                 return Some(None);
             }
             (ConnEvent::Message(slot), _) => {
-                let is_whole = ctx.take::<DistCpJob>(slot) == JobMessage::Ended(true);
+                let is_whole = ctx.take::<CopyJob>(slot) == JobMessage::Ended(true);
                 ctx.close(conn);
                 self.0.remove(at);
                 return Some(Some(is_whole));

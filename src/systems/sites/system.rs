@@ -276,7 +276,7 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
             let led_to = led_to.into_iter().flat_map(|role| of(role)).collect::<Vec<_>>();
             names.map(|name| name.process).zip(led_to.into_iter().cycle()).collect::<Vec<_>>()
         });
-        let (doors, copies) = (of(DOOR).collect(), of("distcp").collect());
+        let (doors, copies) = (of(DOOR).collect(), of("distcp").chain(of("kudu-backup")).collect());
         sites.push(Site { names: names.collect(), doors, copies, namenodes });
     }
     let database = |name: &String| -> Result<ProcessId, String> {

@@ -1274,8 +1274,10 @@ for = "5s"
     Small {
         name: "kudu-backup",
         horizon: "16m",
-        roles: r#"kudu-master = [{ count = 1, group = "a" }, { count = 1, group = "b" }]
-kudu-tserver = [{ count = 1, group = "a" }, { count = 1, group = "b" }]
+        roles: r#"kudu-master = [
+    { count = 1, group = "c" }, { count = 1, group = "a" }, { count = 1, group = "b" },
+]
+kudu-tserver = [{ count = 1, group = "a" }, { count = 1, group = "b" }, { count = 1, group = "c" }]
 kudu-backup = { count = 1, group = "b" }
 "#,
         config: &[

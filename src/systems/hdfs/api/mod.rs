@@ -6,9 +6,9 @@
 
 pub mod client_admin;
 pub mod client_namenode;
+pub mod copy_job;
 pub mod data_transfer;
 pub mod datanode_protocol;
-pub mod distcp_job;
 pub mod ha_service;
 pub mod journal_http;
 pub mod led;
@@ -26,7 +26,7 @@ use crate::systems::InterfaceSpec;
 /// What is spoken, for faults of single messages.
 pub const INTERFACES: [InterfaceSpec; 12] = [
     InterfaceSpec {
-        name: "DistCpJob",
+        name: "CopyJob",
         kinds: &["run", "ended"],
         meaning: "an operator and whoever schedules DistCp",
     },

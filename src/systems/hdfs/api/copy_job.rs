@@ -1,7 +1,7 @@
-//! DistCpJob: what whoever moves users between sites asks of a copying job.
+//! CopyJob: what whoever moves users between sites asks of a copying job.
 //!
 //! Here: a run out of turn, and how it ended.
-//! Never here: what is copied (`distcp`).
+//! Never here: what is copied (`distcp`, Kudu's `backup`).
 //! Modelled on: an Oozie coordinator whose job is started by hand.
 
 use crate::engine::process::{Interface, Port};
@@ -11,7 +11,7 @@ pub const JOB_PORT: Port = Port(11000);
 
 /// An operator and a scheduler.
 #[derive(Clone, Copy, Debug)]
-pub struct DistCpJob;
+pub struct CopyJob;
 
 /// What they say.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,8 +22,8 @@ pub enum JobMessage {
     Ended(bool),
 }
 
-impl Interface for DistCpJob {
-    const NAME: &'static str = "DistCpJob";
+impl Interface for CopyJob {
+    const NAME: &'static str = "CopyJob";
     type Message = JobMessage;
 
     fn kind(message: &JobMessage) -> &'static str {
