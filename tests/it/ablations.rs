@@ -4,6 +4,7 @@
 //! Never here: switches in the sources themselves.
 //! Modelled on: schemata of mutants (Untch and others, 1993): one build, one mutant a run.
 
+mod of_cases;
 mod table;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +12,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use table::ABLATIONS;
+use super::cases::{NAMED_CASES, NAMED_CASES_TEST};
+
+fn ablations() -> impl Iterator<Item = &'static Ablation> {
+    table::ABLATIONS.iter().chain(of_cases::ABLATIONS)
+}
 
 /// One mechanism, and what is left when it is dropped.
 struct Ablation {
@@ -24,6 +29,7 @@ struct Ablation {
     at: &'static str,
     /// By this; empty: by nothing.
     instead: &'static str,
+    /// The name of one, or the path of a case.
     test: &'static str,
 }
 
@@ -53,7 +59,7 @@ impl Ablation {
 }
 
 /// Mechanisms that the table does not drop, and why.
-const OTHERWISE: [(&str, &str); 26] = [
+const OTHERWISE: [(&str, &str); 27] = [
     ("Engine: crash points", "a fault, no mechanism"),
     ("Engine: overlapping faults", "faults, no mechanism"),
     ("Engine: impaired paths", "faults, no mechanism"),
@@ -79,11 +85,16 @@ const OTHERWISE: [(&str, &str); 26] = [
     ("nfs: filer", "the row states an absence"),
     ("raft: safety", "`the_search_finds_each_planted_mistake`"),
     ("rdbms: commits", "under \"rdbms: replicas\""),
+    ("impala: clients", "the row states an absence"),
     ("hms: calls", "names of statements"),
 ];
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn is_case(test: &str) -> bool {
+    test.starts_with("scenarios/")
 }
 
 /// Rows of the ledger that name a test: "section: mechanism", and the last cell.
@@ -94,7 +105,8 @@ fn rows(ledger: &str) -> Vec<(String, &str)> {
         section = line.strip_prefix("## ").unwrap_or(section);
         let cells: Vec<&str> = line.trim_matches('|').split(" | ").map(str::trim).collect();
         let [first, .., last] = cells[..] else { continue };
-        let names_a_test = last.split('`').any(|word| word.matches('_').count() > 2);
+        let names_a_test =
+            last.split('`').any(|word| word.matches('_').count() > 2 || is_case(word));
         if line.starts_with("| ") && cells.len() > 4 && names_a_test {
             rows.push((format!("{section}: {first}"), last));
         }
@@ -105,7 +117,7 @@ fn rows(ledger: &str) -> Vec<(String, &str)> {
 #[test]
 fn the_ledger_says_what_happens_without_each_mechanism() {
     let ledger = read(&root().join("docs/MODELS.md"));
-    for Ablation { of, dropped, test, .. } in ABLATIONS {
+    for Ablation { of, dropped, test, .. } in ablations() {
         let line = format!("| {of} | {dropped} | `{test}` |");
         assert!(ledger.contains(&line), "docs/MODELS.md, \"Ablations\", lacks: {line}");
     }
@@ -116,7 +128,7 @@ fn what_is_stale() -> Vec<String> {
     let ledger = read(&root().join("docs/MODELS.md"));
     let rows = rows(&ledger);
     let mut stale = Vec::new();
-    for ablation in ABLATIONS {
+    for ablation in ablations() {
         let found = read(&root().join(ablation.file)).matches(&ablation.as_written()).count();
         if found != 1 {
             stale.push(format!("{} has {found} times: {}", ablation.file, ablation.at));
@@ -127,7 +139,7 @@ fn what_is_stale() -> Vec<String> {
         }
     }
     for (row, _) in &rows {
-        let is_dropped = ABLATIONS.iter().any(|ablation| ablation.of == row);
+        let is_dropped = ablations().any(|ablation| ablation.of == row);
         if !is_dropped && OTHERWISE.iter().all(|(otherwise, _)| otherwise != row) {
             stale.push(format!("nothing drops {row}"));
         }
@@ -176,7 +188,7 @@ fn weave() -> PathBuf {
     for file in ["Cargo.toml", "Cargo.lock", "README.md"] {
         fs::copy(root().join(file), into.join(file)).expect("room for a copy");
     }
-    let places: BTreeMap<&str, &Ablation> = ABLATIONS.iter().map(|one| (one.at, one)).collect();
+    let places: BTreeMap<&str, &Ablation> = ablations().map(|one| (one.at, one)).collect();
     for ablation in places.values() {
         let file = into.join(ablation.file);
         let woven = read(&file).replace(&ablation.as_written(), &ablation.woven());
@@ -189,9 +201,12 @@ fn weave() -> PathBuf {
 
 /// Runs tests in the copy, without one place.
 fn run(copy: &Path, tests: &BTreeSet<&str>, dropped: &str) -> Output {
+    let (cases, tests): (Vec<&str>, Vec<&str>) = tests.iter().partition(|test| is_case(test));
     let cargo = Command::new(env!("CARGO"))
         .args(["test", "--quiet", "--release", "--lib", "--test", "it", "--"])
         .args(tests)
+        .args(cases.first().map(|_| ["--include-ignored", NAMED_CASES_TEST]).into_iter().flatten())
+        .env(NAMED_CASES, cases.join(" "))
         .current_dir(copy)
         .env("CARGO_TARGET_DIR", copy.join("target"))
         .env("HADR_DROPPED", dropped)
@@ -204,7 +219,8 @@ fn run(copy: &Path, tests: &BTreeSet<&str>, dropped: &str) -> Output {
 #[expect(clippy::disallowed_methods, reason = "a developer says which part of the table to try")]
 fn without_its_mechanism_each_test_fails() {
     let only = std::env::var("HADR_ABLATIONS").unwrap_or_default();
-    let table = || ABLATIONS.iter().filter(|ablation| ablation.of.starts_with(&only));
+    let is_asked = |one: &&Ablation| one.of.starts_with(&only) || one.test.starts_with(&only);
+    let table = || ablations().filter(is_asked);
     let copy = weave();
     let all = table().map(|ablation| ablation.test).collect();
     let Output { status, stdout, stderr } = run(&copy, &all, "");

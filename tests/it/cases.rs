@@ -38,13 +38,13 @@ pub(crate) fn scenarios(folder: &str) -> Vec<PathBuf> {
     found
 }
 
-/// What is wrong with the files of a folder; their runs are spread over the cores.
-fn check_all(folder: &str) {
+/// What is wrong with these files; their runs are spread over the cores.
+fn check_all(paths: Vec<PathBuf>) {
     let registry = Arc::new(Registry::builtin());
     let words = Vocabulary::of(&registry);
     let mut wrong = String::new();
     let mut cases = Vec::new();
-    for path in scenarios(folder) {
+    for path in paths {
         match load(&path.to_string_lossy(), &[], &Disk, &words) {
             Ok(Loaded { document: Document::Scenario(scenario), .. }) => {
                 cases.push((path, Arc::new(*scenario)));
@@ -53,7 +53,7 @@ fn check_all(folder: &str) {
             Err(complaint) => wrong.push_str(&format!("\n{complaint}\n")),
         }
     }
-    assert!(!cases.is_empty(), "no scenario below {folder}");
+    assert!(!cases.is_empty(), "no scenario");
     let seeds = |scenario: &Scenario| 0..u64::from(scenario.expect.seeds.max(1));
     let runs: Vec<_> =
         cases.iter().flat_map(|(_, case)| seeds(case).map(move |seed| (case, seed))).collect();
@@ -77,5 +77,17 @@ fn check_all(folder: &str) {
 
 #[test]
 fn every_case_does_what_its_file_says() {
-    check_all("cases");
+    check_all(scenarios("cases"));
+}
+
+/// The variable that names the cases of [`NAMED_CASES_TEST`], with spaces between them.
+pub(crate) const NAMED_CASES: &str = "HADR_CASES";
+pub(crate) const NAMED_CASES_TEST: &str = "the_cases_that_somebody_names_do_what_their_files_say";
+
+#[test]
+#[ignore = "for ablations, and for whoever writes a case"]
+#[expect(clippy::disallowed_methods, reason = "a developer says which")]
+fn the_cases_that_somebody_names_do_what_their_files_say() {
+    let named = std::env::var(NAMED_CASES).unwrap_or_default();
+    check_all(named.split_whitespace().map(PathBuf::from).collect());
 }
