@@ -6,12 +6,14 @@
 //! depends on the others.
 //!
 //! Here: trajectories as functions of a number, effects.
-//! Never here: what a knob is; runs.
+//! Never here: which knobs a design has; making runs.
 //! Modelled on: Morris 1991; Campolongo, Cariboni and Saltelli 2007 (mean of absolute effects).
 #![expect(clippy::float_arithmetic, reason = "measure: means")]
 
+use super::sweep::Axis;
 use crate::engine::digest::hash;
 use crate::engine::time::SimDuration;
+use crate::runner::record::{Record, ServiceMeasure};
 
 /// Levels of each knob.
 pub const LEVELS: usize = 4;
@@ -25,6 +27,14 @@ pub struct Step {
     pub turned: Option<usize>,
 }
 
+impl Step {
+    /// As after `--set`.
+    pub fn sets(&self, knobs: &[Axis]) -> Vec<String> {
+        let set = |(knob, level): (&Axis, &usize)| format!("{}={}", knob.path, knob.values[*level]);
+        knobs.iter().zip(&self.levels).map(set).collect()
+    }
+}
+
 /// What a knob does, in seconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Effect {
@@ -32,6 +42,64 @@ pub struct Effect {
     pub mean: f64,
     /// Mean of the change with its sign: near the size if more is always more.
     pub signed: f64,
+}
+
+/// Which way a knob works.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Way {
+    /// More of it is more of the measure.
+    Longer,
+    /// Less.
+    Shorter,
+    /// That depends on the others.
+    Either,
+}
+
+impl Effect {
+    /// `None`: it moves nothing that anybody would notice.
+    pub fn way(&self) -> Option<Way> {
+        match () {
+            () if self.mean < 0.05 => None,
+            () if self.mean * 0.8 < self.signed => Some(Way::Longer),
+            () if self.mean * 0.8 < -self.signed => Some(Way::Shorter),
+            () => Some(Way::Either),
+        }
+    }
+}
+
+/// Knobs by what they do to one measure of one service, the strongest first.
+#[derive(Clone, Debug)]
+pub struct Ranking {
+    /// `RTO` or `RPO`.
+    pub measure: &'static str,
+    /// Its name.
+    pub service: String,
+    /// All of them.
+    pub knobs: Vec<(Axis, Effect)>,
+}
+
+/// Of RTO and RPO of each service; `walked` has the runs of trajectories 0, 1, …, step by step.
+pub fn rankings(knobs: &[Axis], walked: &[Vec<Record>]) -> Vec<Ranking> {
+    type Measure = (&'static str, fn(&ServiceMeasure) -> SimDuration);
+    const MEASURES: [Measure; 2] = [
+        ("RTO", |of| of.rto.span()),
+        ("RPO", |of| of.loss.as_ref().and_then(|loss| loss.rpo).unwrap_or_default()),
+    ];
+    let rank = |service: &String, (measure, of): Measure| {
+        let span = |record: &Record| {
+            let found = record.services.iter().find(|one| one.name == *service);
+            found.map(|one| of(&one.measure)).unwrap_or_default()
+        };
+        let steps = |(nth, runs): (u64, &Vec<Record>)| {
+            trajectory(knobs.len(), nth).into_iter().zip(runs.iter().map(span)).collect()
+        };
+        let effects = effects(knobs.len(), &(0..).zip(walked).map(steps).collect::<Vec<_>>());
+        let mut knobs: Vec<_> = knobs.iter().cloned().zip(effects).collect();
+        knobs.sort_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
+        Ranking { measure, service: service.clone(), knobs }
+    };
+    let services = walked.iter().flatten().take(1).flat_map(|record| &record.services);
+    services.flat_map(|service| MEASURES.map(|measure| rank(&service.name, measure))).collect()
 }
 
 fn draw(seed: u64, nth: u64, below: usize) -> usize {
@@ -57,7 +125,7 @@ pub fn trajectory(knobs: usize, nth: u64) -> Vec<Step> {
 
 /// Effects by knob; `measured` has the steps of each trajectory and what each gave.
 #[expect(clippy::cast_precision_loss, reason = "runs of days have some 2^50 ns")]
-pub fn effects(knobs: usize, measured: &[Vec<(Step, SimDuration)>]) -> Vec<Effect> {
+fn effects(knobs: usize, measured: &[Vec<(Step, SimDuration)>]) -> Vec<Effect> {
     let mut effects = vec![Effect::default(); knobs];
     for pair in measured.iter().flat_map(|steps| steps.windows(2)) {
         let [(before, from), (after, to)] = pair else { continue };

@@ -4,7 +4,7 @@
 //! Never here: formatting; the definition of a measure.
 //! Modelled on: DESIGN sections 7 and 8, `hadr.compare/1`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::choice::Decision;
 use super::compare::Comparison;
@@ -82,6 +82,8 @@ pub struct CellSummary {
     pub passed: u64,
     /// Runs in which a property or an objective was violated.
     pub violated: u64,
+    /// By property: runs that break it, and the seed of the first.
+    pub broken: BTreeMap<&'static str, (u64, u64)>,
     /// Runs in which too little was seen.
     pub inconclusive: u64,
     /// Objectives that are missed.
@@ -222,6 +224,7 @@ pub fn summarize(comparison: &Comparison) -> Summary {
             not_applicable: cell.scenario.as_ref().err().cloned(),
             services: services(records).map(|name| service(records, name)).collect(),
             split_brain: resources(records),
+            broken: broken(records),
             passed: count(|verdict| matches!(verdict, Verdict::Passed)),
             violated: count(|verdict| matches!(verdict, Verdict::Violated(_))),
             inconclusive: count(|verdict| matches!(verdict, Verdict::Inconclusive(_))),
@@ -235,6 +238,17 @@ pub fn summarize(comparison: &Comparison) -> Summary {
         decision: None,
         paired: paired(comparison),
     }
+}
+
+fn broken(records: &[Record]) -> BTreeMap<&'static str, (u64, u64)> {
+    let mut broken = BTreeMap::new();
+    for record in records {
+        let properties: BTreeSet<_> = record.violations.iter().map(|one| one.property).collect();
+        for property in properties {
+            broken.entry(property).or_insert((0, record.seed)).0 += 1;
+        }
+    }
+    broken
 }
 
 fn services(records: &[Record]) -> impl Iterator<Item = &str> {

@@ -20,7 +20,7 @@ use super::common::{
 };
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs};
-use super::{Failure, Outcome, compare_page};
+use super::{Failure, Outcome, compare_page, lines};
 use crate::campaign::bill::bill;
 use crate::campaign::choice::{Offer, decide};
 use crate::campaign::compare::{Cell, Comparison, Plan};
@@ -93,6 +93,12 @@ pub(super) struct CompareArgs {
         help_heading = "Judgement"
     )]
     pub(super) fail_if_worse: Vec<Criterion>,
+
+    /// Rank the settings of each design in report.html, by so many trajectories through their
+    /// ranges, as `hadr sweep --screen` does
+    #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..),
+          help_heading = "Output")]
+    pub(super) screen: Option<u64>,
 
     /// Threads; all cores if nothing is said
     #[arg(long, value_name = "N", help_heading = "Output")]
@@ -194,10 +200,17 @@ impl CompareArgs {
         if let Some(baseline) = &self.baseline {
             words.extend(["--baseline".to_string(), baseline.clone()]);
         }
+        if !self.fail_if_worse.is_empty() {
+            let names: Vec<&str> = self.fail_if_worse.iter().map(|one| one.name()).collect();
+            words.extend(["--fail-if-worse".to_string(), names.join(",")]);
+        }
         words.extend(["--runs".to_string(), self.runs.to_string()]);
         words.extend(["--seed".to_string(), self.seed.to_string()]);
         if let Some(percent) = self.precision {
             words.extend(["--precision".to_string(), percent.to_string()]);
+        }
+        if let Some(trajectories) = self.screen {
+            words.extend(["--screen".to_string(), trajectories.to_string()]);
         }
         for set in &self.set.sets {
             words.extend(["--set".to_string(), set.clone()]);
@@ -295,7 +308,7 @@ impl CompareArgs {
     }
 
     /// Whether a design does worse than the baseline.
-    fn judge(&self, summary: &Summary) -> Outcome {
+    fn judge(&self, summary: &Summary, designs: &[Design], words: &Vocabulary) -> Outcome {
         let judged = worse::judge(summary, &self.fail_if_worse);
         if judged.is_empty() && !self.fail_if_worse.is_empty() {
             complain("not decided: nothing was measured of both the baseline and another design");
@@ -303,6 +316,10 @@ impl CompareArgs {
         }
         let told = judged.iter().map(|one| {
             let is_bad = one.worse != Some(false);
+            let design = designs.iter().find(|design| design.scenario.name == one.architecture);
+            let file = design.map_or("", |design| &design.file);
+            let (file, line) =
+                lines::of_change(file, self.baseline.as_deref().unwrap_or(""), words);
             Told {
                 name: format!(
                     "{} under {}: {}",
@@ -310,8 +327,8 @@ impl CompareArgs {
                     one.disaster,
                     one.criterion.name()
                 ),
-                file: self.files.first().cloned().unwrap_or_default(),
-                line: 1,
+                file,
+                line,
                 property: is_bad.then(|| format!("baseline/{}", one.criterion.name())),
                 claim: one.claim.clone(),
                 reproduce: self.reproduce(),
@@ -353,9 +370,8 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
         let why = why.unwrap_or_default();
         return Err(Failure::BadInput(format!("no disaster can strike any design: {why}")));
     }
-    let judged = args.fail_if_worse.iter().map(|one| format!(" --fail-if-worse {}", one.name()));
     let campaign = Campaign {
-        command: args.reproduce() + &judged.collect::<String>(),
+        command: args.reproduce(),
         inputs: grid.scenarios.iter().flatten().map(|scenario| scenario.hash).collect(),
         pieces: args.runs,
         registry: &registry,
@@ -384,6 +400,7 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
     let json = report::pretty(&report::compare_json::summary(&summary));
     let manifest = report::compare_json::manifest(comparison, &models(&registry), &reproduce);
     let found = (&summary, &manifest, comparison);
+    let words = Vocabulary::of(&registry);
     let designs = compare_page::designs(grid, &registry)?;
     let page = compare_page::page(args, grid, found, (&designs, registry))?;
     let manifest = report::pretty(&manifest);
@@ -408,7 +425,7 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
         }
         Format::Json => args.output.print(&json),
     }
-    args.judge(&summary)?;
+    args.judge(&summary, &grid.designs, &words)?;
     match summary.verdict().exit_status() {
         0 => Ok(()),
         status => Err(Failure::Status(status)),

@@ -11,9 +11,9 @@ use std::sync::atomic::AtomicBool;
 
 use serde_json::Value;
 
-use super::Failure;
 use super::compare::{CompareArgs, Design, Grid};
 use super::files::Disk;
+use super::{Failure, screening};
 use crate::campaign::compare::Comparison;
 use crate::campaign::layout::Layout;
 use crate::campaign::pool::Pool;
@@ -36,6 +36,7 @@ pub(super) fn page(
     let source = Source {
         manifest,
         commands: &grid.commands,
+        screened: &screening::of_designs(args, (grid, summary), &registry)?,
         stories: &stories(args, grid, (summary, comparison), registry)?,
         designs,
         disasters: &abouts.collect::<Vec<_>>(),

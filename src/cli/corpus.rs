@@ -79,7 +79,7 @@ fn one(file: &str, registry: &Registry) -> Result<Told, Failure> {
     Ok(Told {
         name: scenario.name.clone(),
         file: file.to_string(),
-        line: 1,
+        line: super::lines::of_finding(file),
         property: unexpected.map(str::to_string),
         claim: format!("{outcome}; {}", changes(finding, &record, registry)),
         reproduce: format!("hadr replay {file}"),

@@ -12,20 +12,18 @@ use clap::Args;
 
 use super::campaign::{Manner, replicate};
 use super::common::{OutputStyle, SetArgs, quoted, read, write_files};
-use super::files::Disk;
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs};
-use super::{Failure, Outcome};
+use super::{Failure, Outcome, screening};
 use crate::campaign::compare::{Cell, Comparison, Plan};
 use crate::campaign::part::Part;
-use crate::campaign::screen::{LEVELS, Step, effects, trajectory};
+use crate::campaign::screen::{rankings, trajectory};
 use crate::campaign::summary::summarize;
-use crate::campaign::sweep::{Axis, between, points};
-use crate::engine::time::SimDuration;
+use crate::campaign::sweep::{Axis, points};
 use crate::report;
 use crate::runner::objectives::Asked;
-use crate::runner::record::{Record, ServiceRecord};
-use crate::scenario::{Document, Scenario, Vocabulary, load};
+use crate::runner::record::Record;
+use crate::scenario::{Document, Scenario, Vocabulary};
 use crate::systems::Registry;
 
 /// Turn one knob or two through their values, or find out which knobs matter
@@ -192,34 +190,6 @@ impl SweepArgs {
         Ok(())
     }
 
-    /// Every number that the design sets, at the levels of its range.
-    fn knobs(&self, registry: &Registry, words: &Vocabulary) -> Result<Vec<Axis>, Failure> {
-        let mut knobs: Vec<Axis> = Vec::new();
-        for file in &self.files {
-            let loaded = load(file, &[], &Disk, words);
-            let loaded = loaded.map_err(|wrong| Failure::BadInput(wrong.to_string()))?;
-            for said in loaded.said {
-                let keys =
-                    registry.sections().flat_map(|one| one.keys.iter().map(move |k| (one, k)));
-                let mut known = keys.filter(|(_, key)| key.name() == said.key);
-                let Some((section, key)) = known.next() else { continue };
-                let (low, high) = key.sweep_text();
-                let Ok(values) = between(&low, &high) else { continue };
-                let path = format!("config.{}.{}", section.name, key.name());
-                if 1 < values.len() && knobs.iter().all(|other| other.path != path) {
-                    let at = |level: usize| level * (values.len() - 1) / (LEVELS - 1);
-                    let values = (0..LEVELS).map(|level| values[at(level)].clone()).collect();
-                    knobs.push(Axis { path, values });
-                }
-            }
-        }
-        if knobs.is_empty() {
-            let message = "the design sets no number below `config` that could be turned";
-            return Err(Failure::BadInput(message.to_string()));
-        }
-        Ok(knobs)
-    }
-
     /// A record of each step of each trajectory of this part.
     fn walk(
         &self,
@@ -232,11 +202,7 @@ impl SweepArgs {
         for nth in self.parts.part().numbers(self.runs) {
             let mut scenarios = Vec::new();
             for step in trajectory(knobs.len(), nth) {
-                let set = |(knob, level): (&Axis, &usize)| {
-                    format!("{}={}", knob.path, knob.values[*level])
-                };
-                let sets: Vec<String> = knobs.iter().zip(&step.levels).map(set).collect();
-                scenarios.push((String::new(), self.scenario(&sets, words)?));
+                scenarios.push((String::new(), self.scenario(&step.sets(knobs), words)?));
             }
             let plan = self.plan(&scenarios, (self.seed + nth, 1));
             walked.extend(self.simulate(scenarios, (plan, Part::WHOLE), kept, registry)?);
@@ -245,36 +211,17 @@ impl SweepArgs {
     }
 
     fn rank(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
-        let knobs = self.knobs(registry, words)?;
+        let knobs = screening::knobs(&self.files, registry, words)?;
+        if knobs.is_empty() {
+            let message = "the design sets no number below `config` that could be turned";
+            return Err(Failure::BadInput(message.to_string()));
+        }
         let campaign = self.campaign(vec![self.scenario(&[], words)?.hash], registry);
         let walked =
             self.parts.resume(&campaign, |kept: &_| self.walk(&knobs, kept, registry, words))?;
         let Some(walked) = walked else { return Ok(()) };
-        let mut measured: Vec<Vec<(Step, Vec<SimDuration>)>> = Vec::new();
-        let mut names: Vec<String> = Vec::new();
-        for (nth, runs) in (0..).zip(walked) {
-            let steps = trajectory(knobs.len(), nth);
-            let spans = runs.iter().map(|record| {
-                let of = |one: &ServiceRecord| {
-                    let loss = one.measure.loss.as_ref().and_then(|loss| loss.rpo);
-                    [one.measure.rto.span(), loss.unwrap_or(SimDuration::ZERO)]
-                };
-                let called = |one: &ServiceRecord| {
-                    ["RTO", "RPO"].map(|measure| format!("{measure} of {}", one.name))
-                };
-                names = record.services.iter().flat_map(called).collect();
-                record.services.iter().flat_map(of).collect::<Vec<_>>()
-            });
-            let spans: Vec<Vec<SimDuration>> = spans.collect();
-            measured.push(steps.into_iter().zip(spans).collect());
-        }
-        for (nth, name) in names.iter().enumerate() {
-            let of = |steps: &Vec<(Step, Vec<SimDuration>)>| {
-                steps.iter().map(|(step, spans)| (step.clone(), spans[nth])).collect()
-            };
-            let effects = effects(knobs.len(), &measured.iter().map(of).collect::<Vec<_>>());
-            let rows: Vec<_> = knobs.iter().zip(effects).collect();
-            self.style.print(&report::sweep_text::ranking(name, rows, self.style.paint()));
+        for ranking in rankings(&knobs, &walked) {
+            self.style.print(&report::sweep_text::ranking(&ranking, self.style.paint()));
         }
         self.style.print(&format!("repeat it: {}", self.reproduce()));
         Ok(())

@@ -8,6 +8,9 @@ use std::collections::BTreeSet;
 
 use crate::history::{Fact, NoteName, Outcome, Role};
 
+/// Without this one nobody has asked whether anything comes back.
+pub const HEALED: &str = "sometimes/healed";
+
 /// What any system with a log and roles can come to: names, and what happens.
 pub const GOALS: [(&str, &str); 6] = [
     ("sometimes/role-lost", "an active or leading role is given up, or ends"),
@@ -15,7 +18,7 @@ pub const GOALS: [(&str, &str); 6] = [
     ("sometimes/outcome-unknown", "a client never hears how its operation ended"),
     ("sometimes/copy-promoted", "a shipped copy becomes the one that serves"),
     ("sometimes/daemon-gave-up", "a daemon ends itself"),
-    ("sometimes/healed", "all faults of a run heal, and recovery is demanded"),
+    (HEALED, "all faults of a run heal, and recovery is demanded"),
 ];
 
 /// The goal that a fact reaches.
@@ -52,6 +55,11 @@ impl Reached {
         } else if let Some(goal) = goal(fact) {
             self.goals.insert(GOALS[goal].0);
         }
+    }
+
+    /// The names of the goals that it has reached.
+    pub fn goals(&self) -> impl Iterator<Item = &'static str> {
+        self.goals.iter().copied()
     }
 
     /// All that one of two has reached.

@@ -150,6 +150,9 @@ fn cell(cell: &CellSummary) -> Value {
         "level": level(cell),
         "services": services,
         "split_brain": split_brain,
+        "properties_broken": cell.broken.iter().map(|(property, (runs, seed))| json!({
+            "property": property, "runs": runs, "shown_by_seed": seed,
+        })).collect::<Vec<_>>(),
         "objectives_missed": cell.missed.iter().map(|one| &one.claim).collect::<Vec<_>>(),
         "objectives_open": cell.undecided.iter().map(ToString::to_string).collect::<Vec<_>>(),
         "verdicts": {

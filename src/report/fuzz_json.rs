@@ -4,6 +4,8 @@
 //! Never here: its findings' files.
 //! Modelled on: DESIGN 7.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
 use super::fuzz_text::phase;
@@ -34,6 +36,7 @@ pub fn searched(searched: &Searched) -> Value {
         "features": searched.features,
         "hits": hits.collect::<Vec<_>>(),
         "never_struck": searched.missed,
+        "reached": searched.goals().collect::<BTreeMap<_, _>>(),
         "findings": found.collect::<Vec<_>>(),
     })
 }

@@ -64,6 +64,11 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
     out.push('\n');
     out.push_str("faults by the phase of a recovery that had ended last:\n");
     out.push_str(&table(searched));
+    out.push_str("\nruns that came to what should happen sometimes:\n");
+    for (goal, runs) in searched.goals() {
+        let runs = if runs == 0 { "none".to_string() } else { runs.to_string() };
+        let _ = writeln!(out, "{:<16}{runs:>7}", goal.trim_start_matches("sometimes/"));
+    }
     out.push('\n');
     for found in &searched.found {
         let property = paint.with(Ink::Strong, found.violation.property);

@@ -6,9 +6,8 @@
 
 use super::compare_table::{Entry, tables};
 use super::paint::{Ink, Paint};
-use crate::campaign::screen::Effect;
+use crate::campaign::screen::{Effect, Ranking, Way};
 use crate::campaign::summary::Summary;
-use crate::campaign::sweep::Axis;
 
 fn width(text: &str) -> usize {
     text.chars().count()
@@ -56,19 +55,19 @@ pub fn table(summary: &Summary, knobs: &[&str], paint: Paint) -> String {
 
 /// Knobs by the mean change of a measure (`RTO of hdfs-write`) that a turn over two thirds of their
 /// range makes.
-pub fn ranking(measure: &str, mut rows: Vec<(&Axis, Effect)>, paint: Paint) -> String {
-    if rows.iter().all(|(_, effect)| effect.mean < 0.05) {
+pub fn ranking(ranking: &Ranking, paint: Paint) -> String {
+    let measure = format!("{} of {}", ranking.measure, ranking.service);
+    if ranking.knobs.iter().all(|(_, effect)| effect.way().is_none()) {
         return format!("\n{measure}: no knob moved it in these runs\n");
     }
-    rows.sort_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
     let title = format!("{measure}: seconds by which two thirds of a knob's range move it");
     let mut page = format!("\n{}\n", paint.with(Ink::Strong, &title));
-    for (axis, Effect { mean, signed }) in rows {
-        let way = match () {
-            () if mean < 0.05 => "",
-            () if mean * 0.8 < signed => "more is longer",
-            () if mean * 0.8 < -signed => "more is shorter",
-            () => "depends on the others",
+    for (axis, effect @ Effect { mean, .. }) in &ranking.knobs {
+        let way = match effect.way() {
+            None => "",
+            Some(Way::Longer) => "more is longer",
+            Some(Way::Shorter) => "more is shorter",
+            Some(Way::Either) => "depends on the others",
         };
         let (low, high) = (axis.values.first(), axis.values.last());
         let range = format!("{}..{}", low.map_or("", |s| s), high.map_or("", |s| s));

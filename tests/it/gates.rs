@@ -10,6 +10,16 @@ const ENSEMBLE: &str = "[topology.roles]\nzookeeper = 3\n\
                         [config.zookeeper]\nprofile = \"zookeeper-3.9\"\ndb.autocreate = false\n";
 const WRITER: &str = "[[workload]]\nservice = \"zk-write\"\nclients = 1\nrate = \"1/s\"\n";
 
+/// The line that the first result of some SARIF points at.
+fn pointed_at(sarif: &str) -> String {
+    let sarif: serde_json::Value = serde_json::from_str(sarif).expect("it is JSON");
+    let place = &sarif["runs"][0]["results"][0]["locations"][0]["physicalLocation"];
+    let file = std::fs::read(place["artifactLocation"]["uri"].as_str().expect("a file"));
+    let file = String::from_utf8(file.expect("it is there")).expect("it is text");
+    let line = usize::try_from(place["region"]["startLine"].as_u64().expect("a line"));
+    file.lines().nth(line.expect("it is short") - 1).expect("it has that line").to_string()
+}
+
 #[test]
 fn a_search_that_could_see_nothing_is_inconclusive() {
     let folder = Folder::new();
@@ -37,9 +47,13 @@ fn a_search_finds_what_never_comes_back_and_a_replay_says_what_became_of_it() {
     let design =
         folder.file("design.toml", &format!("include = {fuzzed:?}\nrun.horizon = \"10m\""));
     let out = folder.path("any/../found");
-    let arguments = ["fuzz", &design, "--plant", "HADOOP-10251", "--runs", "512", "--out"];
-    let (text, _, status) = outcome(&[&arguments[..], &[&out.to_string_lossy()]].concat());
-    assert_eq!(status, 1, "{text}");
+    let (out, sarif) = (out.to_string_lossy(), folder.file("found.sarif", ""));
+    let arguments = ["fuzz", &design, "--plant", "HADOOP-10251", "--runs", "512", "--quiet"];
+    let (text, told, status) =
+        outcome(&[&arguments[..], &["--out", &out, "--sarif", &sarif]].concat());
+    assert_eq!((status, &*text), (1, ""), "{told}");
+    assert!(told.starts_with("role/belief: ") && told.contains("hadr replay "), "{told}");
+    assert!(pointed_at(&folder.read("found.sarif")).contains(" = "), "a role that was struck");
     let mut files = std::fs::read_dir(folder.path("found")).expect("it was made");
     let name = files.next().expect("a finding").expect("its name").file_name();
     let finding = folder.read(&format!("found/{}", name.to_string_lossy()));
@@ -73,4 +87,54 @@ fn a_comparison_without_a_run_is_refused() {
         outcome(&["compare", &design, disaster, "--out", &out.to_string_lossy()]);
     assert_eq!(status, 2, "{why}");
     assert!(why.contains("it has no namenode"), "{why}");
+}
+
+#[test]
+fn a_change_for_the_worse_is_shown_at_its_line_and_by_a_command_that_fails_again() {
+    let folder = Folder::new();
+    let stock = "include = \"builtin/architectures/stock-qjm.toml\"\n[config.hdfs]\n";
+    let slower = "ipc.client.connect.retry.interval = 30000";
+    let (old, new) =
+        (folder.file("old.toml", stock), folder.file("new.toml", &format!("{stock}{slower}\n")));
+    let (out, sarif) = (folder.path("out"), folder.file("worse.sarif", ""));
+    let compared = ["compare", &new, "builtin/disasters/process-kill.toml", "--baseline", &old];
+    let judged = ["--fail-if-worse", "rto_p50,rpo", "--runs", "12", "--sarif", &sarif, "--out"];
+    let (text, _, status) = outcome(&[&compared[..], &judged, &[&out.to_string_lossy()]].concat());
+    assert_eq!(status, 1, "{text}");
+    assert!(text.contains("--fail-if-worse"), "{text}");
+    assert_eq!(pointed_at(&folder.read("worse.sarif")), slower);
+}
+
+#[test]
+fn a_bug_of_a_system_that_is_not_there_is_refused() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
+    for command in ["run", "fuzz"] {
+        let (_, why, status) = outcome(&[command, &design, "--plant", "HDFS-3845"]);
+        assert!(status == 2 && why.contains("this design has no process"), "{why}");
+    }
+}
+
+#[test]
+fn what_was_found_in_the_honest_models_stays_mended() {
+    let (text, why, status) =
+        outcome(&["replay", concat!(env!("CARGO_MANIFEST_DIR"), "/tests/findings")]);
+    assert_eq!(status, 0, "{text}{why}");
+}
+
+#[test]
+fn two_runs_part_where_one_has_a_fault_and_that_is_told_in_words() {
+    let folder = Folder::new();
+    let calm = format!("run = {{ horizon = \"5s\", jitter = \"0s\" }}\n{ENSEMBLE}{WRITER}");
+    let kill = "[[fault]]\nkind = \"kill\"\ntarget = \"zk2\"\nat = \"1s\"\nuntil = \"never\"\n";
+    let (one, other) =
+        (folder.file("a.toml", &calm), folder.file("b.toml", &(calm.clone() + kill)));
+    assert_eq!(outcome(&["trace", &one, "--diff", &one]).2, 0);
+    let (text, _, status) = outcome(&["trace", &one, "--diff", &other]);
+    let last = text.lines().last().unwrap_or_default();
+    assert!(
+        status == 1 && last.starts_with('+') && last.ends_with("zk2        is killed"),
+        "{text}"
+    );
+    assert!(!text.contains('{'), "{text}");
 }

@@ -50,6 +50,43 @@ fn a_number_is_repeated_by_the_command_beside_it() {
     assert_eq!(run["history_digest"], same["history_digest"]);
 }
 
+/// With a slow repeat of refused connections a failover is as much longer; the other knob is idle.
+#[test]
+fn a_page_has_the_settings_that_matter_and_the_properties_that_break() {
+    let folder = Folder::new();
+    let design = "include = \"builtin/architectures/stock-qjm.toml\"\n\
+                  run = { warm_up = \"20s\", stability = \"5s\" }\n\
+                  workload = [{ service = \"hdfs-meta-write\", clients = 1, pace = \"200ms\" }]\n\
+                  [config.hdfs]\nipc.client.connect.retry.interval = 1000\n\
+                  dfs.image.transfer.timeout = 60000\n";
+    let (design, out) = (folder.file("design.toml", design), folder.path("out"));
+    let data = |arguments: &[&str]| -> Value {
+        let out = out.to_string_lossy();
+        let (_, why, _) =
+            outcome(&[&["compare", "--runs", "2", "--out", &out], arguments].concat());
+        let page = folder.read("out/report.html");
+        serde_json::from_str(between(&page, "id=\"data\">", "</script>")).expect(&why)
+    };
+    let screened = data(&[&design, "builtin/disasters/process-kill.toml", "--screen", "3"]);
+    let [knob] = &screened["screened"][0]["rankings"][0]["knobs"].as_array().expect("knobs")[..]
+    else {
+        panic!("{}", screened["screened"]);
+    };
+    assert_eq!([&knob["name"], &knob["way"]], ["ipc.client.connect.retry.interval", "longer"]);
+
+    let torn = data(&[concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/scenarios/cases/nfs-no-fencing-partition.toml"
+    )]);
+    let broken = torn["summary"]["cells"][0]["properties_broken"].as_array().expect("a list");
+    assert!(
+        broken
+            .iter()
+            .any(|one| one["property"] == "audit/acked-writes-survive" && one["runs"] == 2),
+        "{broken:?}"
+    );
+}
+
 /// Put behind the page's own script: does what a reader does, and writes down what it saw.
 const PROBE: &str = r#"<script>
 const text = selector => document.querySelector(selector)?.textContent ?? '';

@@ -24,6 +24,7 @@ pub struct Leg {
     violating: BTreeMap<String, u64>,
     hits: Vec<(String, Option<String>, bool, u64)>,
     missed: BTreeMap<String, u64>,
+    reached: BTreeMap<String, u64>,
 }
 
 impl Leg {
@@ -38,7 +39,8 @@ impl Leg {
         let violating = searched.violating.iter().map(owned).collect();
         let hits = searched.hits.iter().map(hit).collect();
         let missed = searched.missed.iter().map(owned).collect();
-        Leg { runs, events, given_up, simulated, features, found, violating, hits, missed }
+        let reached = searched.reached.iter().map(owned).collect();
+        Leg { runs, events, given_up, simulated, features, found, violating, hits, missed, reached }
     }
 
     /// Whether it has a finding of a property of which earlier legs have none.
@@ -65,8 +67,11 @@ impl Searched {
         self.given_up += leg.given_up;
         self.simulated = self.simulated.saturating_add(leg.simulated);
         self.features = self.features.max(leg.features);
-        for (sums, more) in [(&mut self.violating, &leg.violating), (&mut self.missed, &leg.missed)]
-        {
+        for (sums, more) in [
+            (&mut self.violating, &leg.violating),
+            (&mut self.missed, &leg.missed),
+            (&mut self.reached, &leg.reached),
+        ] {
             for (name, count) in more {
                 *sums.entry(interned(name)).or_default() += count;
             }

@@ -23,6 +23,7 @@ use crate::engine::time::{SimDuration, SimTime};
 use crate::faults::draw::{Drawer, Moment, Palette, looked_after};
 use crate::faults::{End, Fate, Fault, Group, Trigger};
 use crate::oracle::Violation;
+use crate::oracle::sometimes::GOALS;
 use crate::runner::behaviour::{Behaviour, Hit};
 use crate::runner::{Judged, Session};
 
@@ -89,6 +90,15 @@ pub struct Searched {
     pub hits: BTreeMap<Hit, u64>,
     /// How often each kind never struck.
     pub missed: BTreeMap<&'static str, u64>,
+    /// Runs that came to each of the goals that should be reached sometimes.
+    pub reached: BTreeMap<&'static str, u64>,
+}
+
+impl Searched {
+    /// Every goal with the runs that came to it.
+    pub fn goals(&self) -> impl Iterator<Item = (&'static str, u64)> {
+        GOALS.iter().map(|(goal, _)| (*goal, self.reached.get(goal).copied().unwrap_or_default()))
+    }
 }
 
 /// A run that is brought to a moment once.
@@ -258,6 +268,9 @@ impl Search<'_> {
         searched.simulated += judged.ended_at.since(zero);
         for hit in judged.behaviour.hits() {
             *searched.hits.entry(*hit).or_default() += 1;
+        }
+        for goal in judged.reached.goals() {
+            *searched.reached.entry(goal).or_default() += 1;
         }
         for (injury, fault) in judged.fates_of(&plan) {
             if matches!(injury.fate, Fate::NeverStruck(_)) {

@@ -16,6 +16,7 @@ use crate::campaign::fuzz::{Search, Searched};
 use crate::campaign::pool::{Panicked, Pool};
 use crate::engine::time::SimDuration;
 use crate::faults::{Fault, Kind};
+use crate::oracle::sometimes::HEALED;
 use crate::runner::{Session, Watch};
 use crate::scenario::{Scenario, Vocabulary};
 use crate::systems::Registry;
@@ -86,6 +87,7 @@ impl Design {
         let doubts = [
             (scenario.loads.is_empty(), "the design has no workload: nobody could miss it"),
             (searched.hits.keys().all(|hit| hit.kind == Kind::Supervise.name()), "no fault struck"),
+            (!searched.reached.contains_key(HEALED), "in no run did all faults heal"),
             (searched.runs < 2 * searched.given_up, "most runs went in circles"),
             (
                 scenario.run.horizon < HORIZON_MIN,

@@ -23,13 +23,15 @@ use super::campaign::stopped_by_user;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, complain, quoted};
 use super::parts::{Campaign, PartArgs};
-use super::{Failure, Outcome};
+use super::{Failure, Outcome, lines};
 use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Found, Searched};
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
+use crate::faults::Kind;
 use crate::report;
 use crate::report::told::Told;
+use crate::scenario::Scenario;
 use crate::systems::Registry;
 
 /// Search for faults that break a property of a design, and keep the smallest plan that does
@@ -251,8 +253,13 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         }
     }
     if !searched.found.is_empty() {
-        let told = searched.found.iter().zip(&stored).map(|of| told(&args.scenario, of));
-        args.ci.tell(&told.collect::<Vec<_>>())?;
+        let scenario = design.read(&[])?;
+        let told = searched.found.iter().zip(&stored).map(|of| told(&design, &scenario, of));
+        let told: Vec<Told> = told.collect();
+        for one in told.iter().filter(|_| args.output.style.quiet) {
+            complain(&format!("{}: {}\n  {}", one.name, one.claim, one.reproduce));
+        }
+        args.ci.tell(&told)?;
         return Err(Failure::Status(1));
     }
     let was_to_stop = args.sweep.is_none() && (deadline.is_over() || args.runs <= searched.runs);
@@ -269,12 +276,17 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     doubt.map_or(Ok(()), |_| Err(Failure::Status(3)))
 }
 
-/// At the scenario: the finding's own file is in no pull request.
-fn told(scenario: &str, (found, stored): (&Found, &Stored)) -> Told {
+/// At the role that was struck first: the finding's own file is in no pull request.
+fn told(design: &Design, scenario: &Scenario, (found, stored): (&Found, &Stored)) -> Told {
+    let faults = stored.record.faults.iter().filter(|one| one.kind != Kind::Supervise.name());
+    let struck = faults.flat_map(|fault| fault.target.split(' '));
+    let placed = |name| scenario.topology.processes.iter().find(|one| one.name == name);
+    let roles: Vec<&str> = struck.filter_map(placed).map(|one| &*one.role).collect();
+    let (file, line) = lines::of_roles(&roles, &design.file, &design.words);
     Told {
         name: found.violation.property.to_string(),
-        file: scenario.to_string(),
-        line: 1,
+        file,
+        line,
         property: Some(found.violation.property.to_string()),
         claim: found.violation.claim.clone(),
         reproduce: format!("hadr replay {}", stored.path.display()),

@@ -56,6 +56,7 @@ function about(cell, name) {
     ),
     numbers(cell, name),
     ...(objectives.length ? [make('h3', say('objectives')), make('ul', objectives)] : []),
+    ...brokenProperties(cell, service.runs),
     ...(steps.length
       ? [
           make('h3', say('survival')),
@@ -75,6 +76,28 @@ function about(cell, name) {
     ...runsToSee(cell, name),
     make('p', [cell.disaster, ' · ', say('scenario-hash', { hash: cell.scenario_hash })], 'faint'),
   ];
+}
+
+/** What the checkers found, whichever service it concerns. */
+function brokenProperties(cell, of) {
+  const row = ({ property, runs, shown_by_seed: seed }) =>
+    make('tr', [
+      make('th', make('code', property)),
+      make('td', `${runs}/${of}`, 'bad'),
+      make('td', seedButton(cell, seed)),
+    ]);
+  const rows = cell.properties_broken.map(row);
+  return rows.length ? [make('h3', say('broken')), make('table', rows, 'numbers')] : [];
+}
+
+/** Copies the command that repeats a run. */
+function seedButton(cell, seed) {
+  const run = make('button', say('seed', { seed }), 'copy', {
+    type: 'button',
+    title: say('copy-run'),
+  });
+  run.onclick = () => copy(repeat(cell, seed), run);
+  return run;
 }
 
 /** The typical run, the longest, and those that did harm: its command, and what happened in it. */
@@ -123,19 +146,13 @@ function against(cell, name) {
 /** Each number with its interval and the run behind it. */
 function numbers(cell, name) {
   const service = cell.services[name];
-  const row = (text, value, interval, seed, bad) => {
-    const run = make('button', say('seed', { seed }), 'copy', {
-      type: 'button',
-      title: say('copy-run'),
-    });
-    run.onclick = () => copy(repeat(cell, seed), run);
-    return make('tr', [
+  const row = (text, value, interval, seed, bad) =>
+    make('tr', [
       make('th', text),
       make('td', value, bad ? 'bad' : ''),
       make('td', interval, 'faint'),
-      make('td', seed === null || seed === undefined ? '' : run),
+      make('td', seed === null || seed === undefined ? '' : seedButton(cell, seed)),
     ]);
-  };
   const { rto, shown_by_seed: seeds, lost, rpo, censored, runs } = service;
   const quantile = (text, one, seed) => {
     if (!one) return null;

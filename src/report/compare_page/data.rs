@@ -6,10 +6,12 @@
 
 use serde_json::{Map, Value, json};
 
-use super::Source;
+use super::{Screened, Source};
 use crate::campaign::layout::{Layout, Place};
+use crate::campaign::screen::{Effect, Way};
 use crate::campaign::severity::{Standing, standings};
 use crate::campaign::summary::{CellSummary, Rpo, Step, Summary};
+use crate::campaign::sweep::Axis;
 use crate::check::{Checked, Severity};
 use crate::engine::time::SimDuration;
 use crate::report::compare_json;
@@ -19,6 +21,8 @@ use crate::runner::record::{Record, TimelineLine, Weight};
 
 /// A curve has no more steps than a screen can show.
 const STEPS_MAX: usize = 200;
+/// Nobody turns more at a time.
+const KNOBS_MAX: usize = 5;
 
 pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
     let manifest = source.manifest;
@@ -50,9 +54,32 @@ pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
             "apart": apart(layout),
             "weak": weak(checked),
         })).collect::<Vec<_>>(),
+        "screened": source.screened.iter().map(screened).collect::<Vec<_>>(),
         "disasters": disasters.map(|(name, about)| json!({
             "name": name, "about": about,
         })).collect::<Vec<_>>(),
+    })
+}
+
+fn screened(design: &Screened) -> Value {
+    let knob = |(axis, effect): &(Axis, Effect)| {
+        let way = match effect.way()? {
+            Way::Longer => "longer",
+            Way::Shorter => "shorter",
+            Way::Either => "either",
+        };
+        let range = [axis.values.first(), axis.values.last()];
+        Some(json!({ "name": axis.name(), "range": range, "s": effect.mean.round(), "way": way }))
+    };
+    let rankings = design.rankings.iter().map(|ranking| {
+        let knobs: Vec<Value> = ranking.knobs.iter().filter_map(knob).take(KNOBS_MAX).collect();
+        json!({ "measure": ranking.measure, "service": ranking.service, "knobs": knobs })
+    });
+    json!({
+        "architecture": design.architecture,
+        "disaster": design.disaster,
+        "trajectories": design.trajectories,
+        "rankings": rankings.collect::<Vec<_>>(),
     })
 }
 

@@ -104,17 +104,35 @@ function costs(design) {
   return [make('div', table, 'wide'), make('p', used.map(phaseKey), 'key')];
 }
 
-/** How to learn which settings of a design matter, under the disaster that costs it most. */
+/** The settings that move one measure of a service most, as bars. */
+function ranking({ measure, service, knobs }) {
+  const row = ({ name, range, s, way }) =>
+    make('tr', [
+      make('th', [make('code', name), ' ', make('small', range.join(' … '))]),
+      make('td', span(s)),
+      make('td', make('i', '', 'effect', { style: `width: ${(100 * s) / knobs[0].s}%` })),
+      make('td', say('way.' + way), 'faint'),
+    ]);
+  const title = make('caption', `${named('service.', service)} · ${measure}`);
+  return make('table', [title, knobs.filter(one => one.s).map(row)], 'knobs');
+}
+
+/** Which settings of a design matter under the disaster that costs it most, or how to learn it. */
 function screening(design) {
-  const year = years.find(one => one.architecture === design);
+  const done = data.screened.find(one => one.architecture === design);
+  const mostly = done?.disaster ?? years.find(one => one.architecture === design)?.mostly;
   const own = cells.filter(cell => cell.architecture === design && !cell.not_applicable);
-  const cell = own.find(one => year && one.disaster === year.mostly) ?? own[0];
+  const cell = own.find(one => one.disaster === mostly) ?? own[0];
   if (!cell) return '';
   const line = cell.command.replace('hadr run', 'hadr sweep').replace(' --under', '');
+  const [disaster, runs] = [named('disaster.', cell.disaster), done?.trajectories];
+  const shown = one => one.knobs[0]?.s && (!state.service || one.service === state.service);
+  const seed = data.summary.seed;
   return [
     make('h3', say('screen')),
-    make('p', say('screen-note', { disaster: named('disaster.', cell.disaster) }), 'faint'),
-    command(`${line} --screen`),
+    make('p', done ? say('screened', { disaster, runs }) : say('screen-note', { disaster }), 'faint'),
+    done ? done.rankings.filter(shown).map(ranking) : '',
+    command(`${line} --screen${done ? ` --runs ${runs} --seed ${seed}` : ''}`),
   ];
 }
 

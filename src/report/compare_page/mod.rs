@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use super::html;
 use crate::campaign::layout::Layout;
+use crate::campaign::screen::Ranking;
 use crate::campaign::summary::Summary;
 use crate::check::Checked;
 use crate::runner::Record;
@@ -56,6 +57,18 @@ impl Language {
     }
 }
 
+/// The settings of a design by what they do.
+pub struct Screened {
+    /// Its name.
+    pub architecture: String,
+    /// Under which.
+    pub disaster: String,
+    /// How often each was turned.
+    pub trajectories: usize,
+    /// By service and measure.
+    pub rankings: Vec<Ranking>,
+}
+
 /// What stands beside the numbers.
 pub struct Source<'a> {
     /// `hadr.manifest/1`: version, digests, the command.
@@ -66,6 +79,8 @@ pub struct Source<'a> {
     pub stories: &'a [Vec<Record>],
     /// Where each design stands, and what is wrong with it without any simulation.
     pub designs: &'a [(Layout, Checked)],
+    /// Of the designs whose settings somebody wanted ranked.
+    pub screened: &'a [Screened],
     /// Names, and what happens in their author's words.
     pub disasters: &'a [(String, String)],
 }
@@ -73,13 +88,12 @@ pub struct Source<'a> {
 /// The whole file.
 pub fn page(summary: &Summary, source: &Source<'_>, language: Language) -> String {
     let parts = [
-        ("{language}", language.code().to_string()),
-        ("{style}", STYLES.concat()),
-        ("{texts}", TEXTS.replace('<', "\\u003c")),
-        ("{data}", html::embedded(&data::data(summary, source))),
-        ("{script}", SCRIPTS.concat()),
+        ("style", STYLES.concat()),
+        ("texts", TEXTS.replace('<', "\\u003c")),
+        ("data", html::embedded(&data::data(summary, source))),
+        ("script", SCRIPTS.concat()),
     ];
-    html::filled(SHELL, &parts)
+    html::filled(SHELL, &[("language", language.code())], &parts)
 }
 
 #[cfg(test)]

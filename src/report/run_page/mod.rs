@@ -19,10 +19,9 @@ const SCRIPTS: [&str; 3] =
 /// The whole file.
 pub fn page(record: &Record, trace: &Trace) -> String {
     let parts = [
-        ("{title}", html::escape(&record.scenario)),
-        ("{style}", STYLE.to_string()),
-        ("{data}", html::embedded(&data::data(record, trace))),
-        ("{script}", SCRIPTS.concat()),
+        ("style", STYLE.to_string()),
+        ("data", html::embedded(&data::data(record, trace))),
+        ("script", SCRIPTS.concat()),
     ];
-    html::filled(SHELL, &parts)
+    html::filled(SHELL, &[("title", &record.scenario)], &parts)
 }

@@ -1,0 +1,112 @@
+//! Screening: which knobs a design has, and what they do in a comparison.
+//!
+//! Here: the numbers that files set, with their ranges; a screening of each design of a grid.
+//! Never here: trajectories and effects (`campaign::screen`).
+//! Modelled on: Morris 1991.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use super::Failure;
+use super::common::read_scenario;
+use super::compare::{CompareArgs, Design, Grid};
+use super::files::Disk;
+use crate::campaign::pool::Pool;
+use crate::campaign::screen::{LEVELS, rankings, trajectory};
+use crate::campaign::summary::Summary;
+use crate::campaign::sweep::{Axis, between};
+use crate::report::compare_page::Screened;
+use crate::runner::{Session, Watch};
+use crate::scenario::model::Disaster;
+use crate::scenario::{Vocabulary, load};
+use crate::systems::Registry;
+
+/// Every number that the files set, at the levels of its range.
+pub(super) fn knobs(
+    files: &[String],
+    registry: &Registry,
+    words: &Vocabulary,
+) -> Result<Vec<Axis>, Failure> {
+    let mut knobs: Vec<Axis> = Vec::new();
+    for file in files {
+        let loaded = load(file, &[], &Disk, words);
+        let loaded = loaded.map_err(|wrong| Failure::BadInput(wrong.to_string()))?;
+        for said in loaded.said {
+            let keys = registry.sections().flat_map(|one| one.keys.iter().map(move |k| (one, k)));
+            let mut known = keys.filter(|(_, key)| key.name() == said.key);
+            let Some((section, key)) = known.next() else { continue };
+            let (low, high) = key.sweep_text();
+            let Ok(values) = between(&low, &high) else { continue };
+            // The last section of a family overrules the others, wherever the value was written.
+            let last = registry.sections().filter(|one| one.family == section.family).last();
+            let path = format!("config.{}.{}", last.unwrap_or(section).name, key.name());
+            if 1 < values.len() && knobs.iter().all(|other| other.path != path) {
+                let at = |level: usize| level * (values.len() - 1) / (LEVELS - 1);
+                let values = (0..LEVELS).map(|level| values[at(level)].clone()).collect();
+                knobs.push(Axis { path, values });
+            }
+        }
+    }
+    Ok(knobs)
+}
+
+/// Each design under the disaster that costs it most in a year, or else under its first.
+pub(super) fn of_designs(
+    args: &CompareArgs,
+    (grid, summary): (&Grid, &Summary),
+    registry: &Registry,
+) -> Result<Vec<Screened>, Failure> {
+    let mut screened = Vec::new();
+    for design in grid.designs.iter().filter(|_| args.screen.is_some()) {
+        let name = &design.scenario.name;
+        let years = summary.years.iter().filter(|year| year.architecture == *name);
+        let mostly = years.max_by_key(|year| year.away).map(|year| &year.mostly);
+        let own = summary.cells.iter().filter(|cell| cell.architecture == *name);
+        let mut run = own.filter(|cell| cell.not_applicable.is_none());
+        let Some(cell) = run.find(|cell| mostly.is_none_or(|mostly| cell.disaster == *mostly))
+        else {
+            continue;
+        };
+        let disaster = grid.disasters.iter().find(|one| one.name == cell.disaster);
+        screened.push(of_design(args, (design, disaster), &cell.disaster, registry)?);
+    }
+    Ok(screened)
+}
+
+fn of_design(
+    args: &CompareArgs,
+    (design, disaster): (&Design, Option<&Disaster>),
+    under: &str,
+    registry: &Registry,
+) -> Result<Screened, Failure> {
+    let (words, shared) = (Vocabulary::of(registry), Arc::new(registry.clone()));
+    let knobs = knobs(std::slice::from_ref(&design.file), registry, &words)?;
+    let mut runs = Vec::new();
+    for nth in 0..args.screen.unwrap_or_default() {
+        for step in trajectory(knobs.len(), nth) {
+            let mut set = design.set.clone();
+            set.sets.retain(|set| disaster.is_none() || !set.starts_with("fault."));
+            set.sets.extend(step.sets(&knobs));
+            let turned = read_scenario(&design.file, &set, &words)?;
+            let struck = disaster.map(|disaster| turned.under(disaster, &words)).transpose();
+            runs.push((
+                struck.map_err(Failure::BadInput)?.map_or(turned, Arc::new),
+                args.seed + nth,
+            ));
+        }
+    }
+    let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let records = pool.run(runs.len(), |at| {
+        let (scenario, seed) = runs[at].clone();
+        Session::open(scenario, shared.clone(), seed, Watch::default()).map(Session::finish)
+    });
+    let records = records.map_err(|_| Failure::Bug(args.reproduce()))?.into_iter();
+    let records: Vec<_> = records.collect::<Result<_, _>>().map_err(Failure::BadInput)?;
+    let walked: Vec<_> = records.chunks(knobs.len() + 1).map(<[_]>::to_vec).collect();
+    Ok(Screened {
+        architecture: design.scenario.name.clone(),
+        disaster: under.to_string(),
+        trajectories: walked.len(),
+        rankings: rankings(&knobs, &walked),
+    })
+}
