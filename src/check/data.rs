@@ -80,8 +80,10 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     }
     let syncs = design.reads(datanode, SYNCS);
     if syncs.text == "false" {
-        let cut = [fault("power-loss", "datanode", "10s", "60s")];
-        let drill = Drill::new("all DataNodes lose power", files, &cut, Shows::Lost);
+        // One cut may come just when the kernels have written everything back.
+        let cuts = ["10s", "160s"].map(|at| fault("power-loss", "datanode", at, "10s"));
+        let drill = Drill::new("all DataNodes lose power, twice", files, &cuts, Shows::Lost);
+        let drill = drill.set("run.horizon=\"10m\"".to_string());
         let finding = Finding::about(&UNSYNCED, design.written(&syncs)).says(
             "When all DataNodes lose power together, files of the last half minute are gone \
              although they were closed.",

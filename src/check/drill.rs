@@ -350,13 +350,13 @@ fn outage(service: Option<&ServiceRecord>) -> (bool, String) {
     }
 }
 
-/// As the timeline tells of the last promotion.
+/// As the timeline tells of the promotion that lacked most: other nameservices have theirs.
 fn edits_lacked(record: &Record) -> u64 {
-    let mut told = record.timeline.iter().rev().filter_map(|line| {
+    let told = record.timeline.iter().filter_map(|line| {
         let edits = line.what.strip_prefix("has applied the ")?;
         edits.strip_suffix(" edits that it lacked")?.parse().ok()
     });
-    told.next().unwrap_or(0)
+    told.max().unwrap_or(0)
 }
 
 fn counted(count: u64, one: &str, many: &str) -> String {

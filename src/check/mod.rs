@@ -30,6 +30,7 @@ pub use design::{Design, Origin};
 pub use drill::{Drill, Proof, Run, Told};
 pub use finding::{Finding, Rule, Severity};
 
+use crate::scenario::Scenario;
 pub use crate::scenario::Spot;
 
 /// Rules that look at one thing.
@@ -85,6 +86,12 @@ pub fn check(design: &Design<'_>) -> Checked {
         };
         rank(one).cmp(&rank(other))
     });
+    // A drill brings its own clients, and what is set for one of the design's would name nobody.
+    let Scenario { topology, settings, .. } = design.scenario;
+    let mut clients = topology.processes.iter().filter(|process| process.load.is_some());
+    if clients.any(|client| settings.overrides.contains_key(&client.name)) {
+        findings.iter_mut().for_each(|finding| finding.drill = None);
+    }
     // Two nameservices that read the same words need to hear of them once.
     let mut told = Vec::new();
     findings.retain(|one| {

@@ -301,20 +301,18 @@ fn asynchronous(design: &Design<'_>) -> Option<Finding> {
          although their clients were told that they are there.",
         format!("{SEMI_SYNC} = ON"),
     );
-    Some(finding.shown_by(hiccup(primary, replica).advice(vec![
+    Some(finding.shown_by(hiccup(design, primary, replica).advice(vec![
         format!("config.mysql.{SEMI_SYNC}=ON"),
         format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000"),
     ])))
 }
 
-/// The primary is lost while its replica pauses.
-fn hiccup(primary: &Placed, replica: &Placed) -> Drill {
-    let faults = [
-        fault("silence", &replica.name, "10s", "7s"),
-        fault("power-loss", &primary.name, "15s", "never"),
-        promotion(replica, "18s"),
-    ];
-    let injury = "the replica's host is silent for 7 s, and the primary's loses power meanwhile";
+/// The primary is lost while its replicas pause; then one of them is promoted.
+fn hiccup(design: &Design<'_>, primary: &Placed, promoted: &Placed) -> Drill {
+    let replicas = replicated(design).filter(|one| one.name != primary.name);
+    let mut faults: Vec<_> = replicas.map(|one| fault("silence", &one.name, "10s", "7s")).collect();
+    faults.extend([fault("power-loss", &primary.name, "15s", "never"), promotion(promoted, "18s")]);
+    let injury = "the replicas' hosts are silent for 7 s, and the primary's loses power meanwhile";
     Drill::new(injury, Load::Tables, &faults, Shows::Forgotten)
 }
 
@@ -341,7 +339,7 @@ fn soon_alone(design: &Design<'_>) -> Option<Finding> {
     let replica = databases.next().filter(|_| design.reads(primary, SEMI_SYNC).text == "ON")?;
     let reads = design.reads(primary, SEMI_SYNC_TIMEOUT);
     let patience = reads.span.filter(|span| *span < HICCUP)?;
-    let drill = hiccup(primary, replica);
+    let drill = hiccup(design, primary, replica);
     let finding = Finding::about(&SOON_ALONE, design.written(&reads)).says(
         format!(
             "A replica that pauses for {} s is waited for no longer. If the primary is lost \

@@ -18,15 +18,21 @@ use crate::campaign::sweep::{Axis, between};
 use crate::report::compare_page::Screened;
 use crate::runner::{Session, Watch};
 use crate::scenario::model::Disaster;
-use crate::scenario::{Vocabulary, load};
+use crate::scenario::{Scenario, Vocabulary, load};
 use crate::systems::Registry;
 
-/// Every number that the files set, at the levels of its range.
+/// Every number that the files set, at the levels of that part of its range in which the design can
+/// be built: not with more replicas than servers, say. `turned` is the design with more set.
 pub(super) fn knobs(
     files: &[String],
-    registry: &Registry,
-    words: &Vocabulary,
+    turned: &dyn Fn(&[String]) -> Result<Scenario, Failure>,
+    (registry, words): (&Registry, &Vocabulary),
 ) -> Result<Vec<Axis>, Failure> {
+    let shared = Arc::new(registry.clone());
+    let can_be = |set: String| {
+        let open = |design| Session::open(Arc::new(design), shared.clone(), 0, Watch::default());
+        turned(&[set]).is_ok_and(|design| open(design).is_ok())
+    };
     let mut knobs: Vec<Axis> = Vec::new();
     for file in files {
         let loaded = load(file, &[], &Disk, words);
@@ -36,11 +42,15 @@ pub(super) fn knobs(
             let mut known = keys.filter(|(_, key)| key.name() == said.key);
             let Some((section, key)) = known.next() else { continue };
             let (low, high) = key.sweep_text();
-            let Ok(values) = between(&low, &high) else { continue };
+            let Ok(mut values) = between(&low, &high) else { continue };
             // The last section of a family overrules the others, wherever the value was written.
             let last = registry.sections().filter(|one| one.family == section.family).last();
             let path = format!("config.{}.{}", last.unwrap_or(section).name, key.name());
-            if 1 < values.len() && knobs.iter().all(|other| other.path != path) {
+            if knobs.iter().any(|other| other.path == path) {
+                continue;
+            }
+            values.retain(|value| can_be(format!("{path}={value}")));
+            if 1 < values.len() {
                 let at = |level: usize| level * (values.len() - 1) / (LEVELS - 1);
                 let values = (0..LEVELS).map(|level| values[at(level)].clone()).collect();
                 knobs.push(Axis { path, values });
@@ -80,19 +90,19 @@ fn of_design(
     registry: &Registry,
 ) -> Result<Screened, Failure> {
     let (words, shared) = (Vocabulary::of(registry), Arc::new(registry.clone()));
-    let knobs = knobs(std::slice::from_ref(&design.file), registry, &words)?;
+    let turned = |sets: &[String]| {
+        let mut set = design.set.clone();
+        set.sets.retain(|set| disaster.is_none() || !set.starts_with("fault."));
+        set.sets.extend_from_slice(sets);
+        let design = Arc::unwrap_or_clone(read_scenario(&design.file, &set, &words)?);
+        let struck = disaster.map(|disaster| design.under(disaster, &words));
+        struck.unwrap_or(Ok(design)).map_err(Failure::BadInput)
+    };
+    let knobs = knobs(std::slice::from_ref(&design.file), &turned, (registry, &words))?;
     let mut runs = Vec::new();
     for nth in 0..args.screen.unwrap_or_default() {
         for step in trajectory(knobs.len(), nth) {
-            let mut set = design.set.clone();
-            set.sets.retain(|set| disaster.is_none() || !set.starts_with("fault."));
-            set.sets.extend(step.sets(&knobs));
-            let turned = read_scenario(&design.file, &set, &words)?;
-            let struck = disaster.map(|disaster| turned.under(disaster, &words)).transpose();
-            runs.push((
-                struck.map_err(Failure::BadInput)?.map_or(turned, Arc::new),
-                args.seed + nth,
-            ));
+            runs.push((Arc::new(turned(&step.sets(&knobs))?), args.seed + nth));
         }
     }
     let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &AtomicBool::new(false) };

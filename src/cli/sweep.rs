@@ -211,7 +211,8 @@ impl SweepArgs {
     }
 
     fn rank(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
-        let knobs = screening::knobs(&self.files, registry, words)?;
+        let turned = |sets: &[String]| self.scenario(sets, words);
+        let knobs = screening::knobs(&self.files, &turned, (registry, words))?;
         if knobs.is_empty() {
             let message = "the design sets no number below `config` that could be turned";
             return Err(Failure::BadInput(message.to_string()));

@@ -155,6 +155,11 @@ const CASES: &[(&str, Case)] = &[
     ("statements/database-waited-for-ever", Set(METASTORES, &[])),
     ("statements/no-redispatch", Set(METASTORES, &["topology.roles.metastore-proxy=1"])),
     ("statements/commits-do-not-wait", Set(METASTORES, &[])),
+    (
+        "statements/commits-do-not-wait",
+        Set("scenarios/architectures/database/mysql-async.toml", &[]),
+    ),
+    ("stock/standby-behind", Set("scenarios/architectures/sites/warm-standby.toml", &[])),
     ("statements/replicas-are-no-backup", Set(METASTORES, &[])),
     ("statements/one-statestored", Set(STACK, &[])),
     (
@@ -260,7 +265,8 @@ Made from the rules themselves; `hadr list checks` prints them in short.
 without a tick rest on upstream's source. Most are about how a file is read, which is over when a
 scenario begins; the model of ZooKeeper has no weights, oracle or trust in an empty disk; and what
 `statements/rare-checks` costs depends on where in the loop a server dies. A finding also goes
-without its scenario where the files lack what that needs: a NameNode, say, beside a zoo.cfg.
+without its scenario where the files lack what that needs: a NameNode, say, beside a zoo.cfg;
+and in a design that sets something for one of its clients by name.
 ",
     );
     for family in FAMILIES {
