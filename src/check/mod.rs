@@ -86,10 +86,14 @@ pub fn check(design: &Design<'_>) -> Checked {
         };
         rank(one).cmp(&rank(other))
     });
-    // A drill brings its own clients, and what is set for one of the design's would name nobody.
+    // A drill brings its own clients, and what is said of one of the design's would name nobody.
     let Scenario { topology, settings, .. } = design.scenario;
     let mut clients = topology.processes.iter().filter(|process| process.load.is_some());
-    if clients.any(|client| settings.overrides.contains_key(&client.name)) {
+    let is_named = |name: &String| {
+        settings.overrides.contains_key(name)
+            || topology.domains.iter().any(|domain| domain.named.contains(name))
+    };
+    if clients.any(|client| is_named(&client.name)) {
         findings.iter_mut().for_each(|finding| finding.drill = None);
     }
     // Two nameservices that read the same words need to hear of them once.

@@ -238,5 +238,8 @@ fn finding(
     let load = (Load::Writers(service.name), callers(design, place));
     let drill = Drill::from_rack(&injury, load, &faults, Shows::Outage);
     let said = design.first_of(&["dfs.namenode.shared.edits.dir", "journalnode", "namenode"]);
-    Finding::missing(rule, said).says(consequence, instead).shown_by(drill)
+    let finding = Finding::missing(rule, said).says(consequence, instead);
+    // Nobody would be left to call.
+    let is_everything = place.hosts.len() == design.scenario.topology.hosts.len();
+    if is_everything && place.kind != "host" { finding } else { finding.shown_by(drill) }
 }

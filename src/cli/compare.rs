@@ -61,7 +61,8 @@ pub(super) struct CompareArgs {
     pub(super) runs: u64,
 
     /// Seed of the first replication; the k-th has this plus k
-    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
+          value_parser = value_parser!(u64).range(..1 << 63))]
     pub(super) seed: u64,
 
     /// Stop as soon as each median RTO is known to so many percent, and to so many points how often

@@ -4,6 +4,7 @@
 //! Never here: trajectories and effects (`campaign::screen`).
 //! Modelled on: Morris 1991.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -17,8 +18,8 @@ use crate::campaign::summary::Summary;
 use crate::campaign::sweep::{Axis, between};
 use crate::report::compare_page::Screened;
 use crate::runner::{Session, Watch};
-use crate::scenario::model::Disaster;
-use crate::scenario::{Scenario, Vocabulary, load};
+use crate::scenario::model::{Disaster, Written};
+use crate::scenario::{Document, Scenario, Vocabulary, load};
 use crate::systems::Registry;
 
 /// Every number that the files set, at the levels of that part of its range in which the design can
@@ -37,27 +38,40 @@ pub(super) fn knobs(
     for file in files {
         let loaded = load(file, &[], &Disk, words);
         let loaded = loaded.map_err(|wrong| Failure::BadInput(wrong.to_string()))?;
+        // What is set for a role or process overrules a value of all, so that it is turned there.
+        let overrides = match &loaded.document {
+            Document::Scenario(design) => design.settings.overrides.clone(),
+            Document::Disaster(_) => BTreeMap::new(),
+        };
         for said in loaded.said {
             let keys = registry.sections().flat_map(|one| one.keys.iter().map(move |k| (one, k)));
             let mut known = keys.filter(|(_, key)| key.name() == said.key);
             let Some((section, key)) = known.next() else { continue };
             let (low, high) = key.sweep_text();
-            let Ok(mut values) = between(&low, &high) else { continue };
+            let Ok(values) = between(&low, &high) else { continue };
             // The last section of a family overrules the others, wherever the value was written.
             let last = registry.sections().filter(|one| one.family == section.family).last();
-            let path = format!("config.{}.{}", last.unwrap_or(section).name, key.name());
-            if knobs.iter().any(|other| other.path == path) {
-                continue;
+            let is_here = |written: &Written| written.keys.get(&said.key) == Some(&said.value);
+            let own = overrides.iter().filter(|(_, written)| is_here(written));
+            let mut places: Vec<String> = own.map(|(who, _)| format!("override.{who}")).collect();
+            if places.is_empty() {
+                places.push(format!("config.{}", last.unwrap_or(section).name));
             }
-            values.retain(|value| can_be(format!("{path}={value}")));
-            if 1 < values.len() {
-                let at = |level: usize| level * (values.len() - 1) / (LEVELS - 1);
-                let values = (0..LEVELS).map(|level| values[at(level)].clone()).collect();
-                knobs.push(Axis { path, values });
+            for path in places.iter().map(|place| format!("{place}.{}", key.name())) {
+                if knobs.iter().all(|other| other.path != path) {
+                    let can = values.iter().filter(|value| can_be(format!("{path}={value}")));
+                    knobs.extend(at_levels(path.clone(), &can.collect::<Vec<_>>()));
+                }
             }
         }
     }
     Ok(knobs)
+}
+
+fn at_levels(path: String, values: &[&String]) -> Option<Axis> {
+    let last = values.len().checked_sub(1).filter(|last| 0 < *last)?;
+    let values = (0..LEVELS).map(|level| values[level * last / (LEVELS - 1)].clone()).collect();
+    Some(Axis { path, values })
 }
 
 /// Each design under the disaster that costs it most in a year, or else under its first.
@@ -100,7 +114,7 @@ fn of_design(
     };
     let knobs = knobs(std::slice::from_ref(&design.file), &turned, (registry, &words))?;
     let mut runs = Vec::new();
-    for nth in 0..args.screen.unwrap_or_default() {
+    for nth in 0..args.screen.filter(|_| !knobs.is_empty()).unwrap_or_default() {
         for step in trajectory(knobs.len(), nth) {
             runs.push((Arc::new(turned(&step.sets(&knobs))?), args.seed + nth));
         }

@@ -56,7 +56,8 @@ pub(super) struct SweepArgs {
     runs: u64,
 
     /// Seed of the first replication; the k-th has this plus k
-    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
+          value_parser = clap::value_parser!(u64).range(..1 << 63))]
     seed: u64,
 
     #[command(flatten)]

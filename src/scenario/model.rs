@@ -101,6 +101,8 @@ pub struct Domain {
     pub name: String,
     /// Indices of hosts, ascending.
     pub hosts: Vec<usize>,
+    /// Those of them that it holds by their names.
+    pub named: Vec<String>,
 }
 
 /// A data centre.

@@ -151,8 +151,13 @@ impl<'a> Builder<'a> {
             for held in fields.items("holds") {
                 hosts.extend(self.hosts_of(held)?);
             }
-            let hosts = hosts.into_iter().collect();
-            self.topology.domains.push(Domain { name: name.to_string(), hosts });
+            if hosts.is_empty() {
+                return Err(Wrong::at(node.place, format!("domain {name} holds no host")));
+            }
+            let held = fields.items("holds").iter().filter_map(Node::text);
+            let named = held.filter_map(|text| text.strip_prefix("host:")).map(str::to_string);
+            let (hosts, named) = (hosts.into_iter().collect(), named.collect());
+            self.topology.domains.push(Domain { name: name.to_string(), hosts, named });
         }
         Ok(())
     }

@@ -266,7 +266,7 @@ without a tick rest on upstream's source. Most are about how a file is read, whi
 scenario begins; the model of ZooKeeper has no weights, oracle or trust in an empty disk; and what
 `statements/rare-checks` costs depends on where in the loop a server dies. A finding also goes
 without its scenario where the files lack what that needs: a NameNode, say, beside a zoo.cfg;
-and in a design that sets something for one of its clients by name.
+and in a design that speaks of one of its clients by name.
 ",
     );
     for family in FAMILIES {

@@ -286,7 +286,7 @@ fn every_message_that_is_sent_can_be_named() {
     }
 }
 
-/// Three seconds of silence end a session of two, and none of ten.
+/// Three seconds of silence end a session of two, and none of ten. Another typo comes and goes.
 #[test]
 fn a_typo_counts_for_its_process_until_it_is_taken_back() {
     let expiries = |typo_for: &str| {
@@ -294,11 +294,26 @@ fn a_typo_counts_for_its_process_until_it_is_taken_back() {
             "[config.zookeeper]\ntickTime = 500\n\
              [[fault]]\nkind = \"typo\"\ntarget = \"zk1\"\nkey = \"maxSessionTimeout\"\n\
              value = 2000\nat = \"0s\"\n{typo_for}\n\
-             [[fault]]\nkind = \"stop\"\ntarget = \"zk-client\"\nat = \"60s\"\nfor = \"3s\"\n"
+             [[fault]]\nkind = \"stop\"\ntarget = \"zk-client\"\nat = \"60s\"\nfor = \"3s\"\n\
+             [[fault]]\nkind = \"typo\"\ntarget = \"zk1\"\nkey = \"snapCount\"\n\
+             value = 99999\nat = \"25s\"\nfor = \"5s\"\n"
         );
         let record = run(&faults);
         let late = record.timeline.iter().filter(|line| 75 < line.at.as_nanos() / 1_000_000_000);
         late.filter(|line| line.what.ends_with("expires")).count()
     };
     assert_eq!([expiries("until = \"never\""), expiries("for = \"20s\"")], [1, 0]);
+}
+
+#[test]
+fn a_typo_wakes_no_dead_and_strikes_nobody_who_cannot_read_it() {
+    let typo = |key: &str| {
+        format!(
+            "[[fault]]\nkind = \"typo\"\ntarget = \"zk1\"\nkey = \"{key}\"\nvalue = 3000\n\
+             at = \"0s\"\nfor = \"10s\"\n"
+        )
+    };
+    let kill = "[[fault]]\nkind = \"kill\"\ntarget = \"zk1\"\nat = \"5s\"\nfor = \"60s\"\n";
+    assert!(60 <= silence_s(&run(&(typo("tickTime") + kill))));
+    assert_eq!(run(&typo("dfs.image.transfer.timeout")).faults[0].at, None);
 }

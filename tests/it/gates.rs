@@ -138,3 +138,25 @@ fn two_runs_part_where_one_has_a_fault_and_that_is_told_in_words() {
     );
     assert!(!text.contains('{'), "{text}");
 }
+
+/// No runner of GitHub or GitLab is asked: only that `hadr` knows every flag that they give it.
+#[test]
+fn the_jobs_that_can_be_copied_use_flags_and_files_that_there_are() {
+    let jobs = [include_str!("../../docs/ci/github.yml"), include_str!("../../docs/ci/gitlab.yml")];
+    for job in jobs.map(|job| job.replace("\\\n", " ")) {
+        for command in ["replay", "fuzz", "compare"] {
+            let (help, start) = (outcome(&[command, "--help"]).0, format!("hadr {command} "));
+            let lines: Vec<_> = job.lines().filter(|line| line.contains(&start)).collect();
+            assert!(!lines.is_empty(), "{command}");
+            let flags = lines.iter().flat_map(|line| line.split(' '));
+            for flag in flags.filter(|word| word.starts_with("--")) {
+                assert!(help.contains(&format!("{flag} <")), "hadr {command} {flag}");
+            }
+        }
+        for variable in [" DESIGN: ", " FINDINGS: "] {
+            let path = job.split(variable).nth(1).and_then(|rest| rest.split(' ').next());
+            let path = format!("{}/{}", env!("CARGO_MANIFEST_DIR"), path.expect(variable));
+            assert!(std::path::Path::new(&path).exists(), "{path}");
+        }
+    }
+}

@@ -37,9 +37,9 @@ impl Exposure {
         let all: Vec<Exposure> =
             hazards.iter().map(of).filter(|one| !one.places.is_empty()).collect();
         if all.is_empty() {
-            return Err(
-                "no hazard finds a place without clients; give them hosts of their own".into()
-            );
+            let why = "no hazard finds a place without clients; give them hosts of their own, and \
+                       a hazard of domains a [[topology.domain]]";
+            return Err(why.into());
         }
         let down_ppm = |one: &Exposure| {
             let burst = if one.hazard.burst_percent == 0 { SimDuration::ZERO } else { BURST };

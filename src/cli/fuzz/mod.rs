@@ -149,7 +149,10 @@ impl FuzzArgs {
         };
         add("--seed", &self.seed.to_string());
         match self.sweep {
-            None => add("--runs", &self.runs.to_string()),
+            None => match self.time {
+                Some(time) => add("--time", &format!("{time}s")),
+                None => add("--runs", &self.runs.to_string()),
+            },
             Some(Sweep::Single) => add("--sweep", "single"),
             Some(Sweep::Pairs) => add("--sweep", "pairs"),
         }

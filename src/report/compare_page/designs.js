@@ -123,7 +123,7 @@ function screening(design) {
   const mostly = done?.disaster ?? years.find(one => one.architecture === design)?.mostly;
   const own = cells.filter(cell => cell.architecture === design && !cell.not_applicable);
   const cell = own.find(one => one.disaster === mostly) ?? own[0];
-  if (!cell) return '';
+  if (!cell || done?.trajectories === 0) return ''; // it sets nothing that could be turned
   const line = cell.command.replace('hadr run', 'hadr sweep').replace(' --under', '');
   const [disaster, runs] = [named('disaster.', cell.disaster), done?.trajectories];
   const shown = one => one.knobs[0]?.s && (!state.service || one.service === state.service);

@@ -136,7 +136,7 @@ impl Injuries {
                 return any(&mut [given == Some(Ok(true))].into_iter());
             }
             Kind::Typo { key, value } => {
-                self.restart_with(Some((&key, &value)), processes, (world, targets));
+                return self.restart_with(Some((&key, &value)), processes, (world, targets));
             }
             Kind::Restore(backup) => {
                 let other = match backup {

@@ -371,7 +371,8 @@ impl Injuries {
         self.states[index].over = true;
         self.let_go(index, &found, world);
         if let Kind::Typo { .. } = self.states[index].fault.kind {
-            self.restart_with(None, &found.processes, (world, targets));
+            let mended = self.restart_with(None, &found.processes, (world, targets));
+            mended.expect("only a new line can be without effect");
         }
         happened.healed.push(now);
         let phrase = self.states[index].fault.kind.healed_phrase().to_string();
