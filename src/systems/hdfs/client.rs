@@ -78,6 +78,10 @@ struct Audit {
     open: OpSet,
     present: u64,
     absent: u64,
+    /// The name after which the page under way begins.
+    after: Option<u64>,
+    /// Whether a barrier was tried.
+    has_written: bool,
 }
 
 /// A client process.
@@ -201,8 +205,11 @@ impl HdfsClient {
             let purpose = self.under_way.remove(&finished.call).expect("a call has a purpose");
             match purpose {
                 Purpose::AuditPage => self.on_page(finished.result.ok(), ctx),
-                Purpose::Barrier if finished.result.is_ok() => self.look_at_shared(ctx),
-                Purpose::Barrier => self.end_audit(&Audit::default(), ctx),
+                Purpose::Barrier => match self.audit.take() {
+                    Some(audit) => self.read_page(audit, ctx),
+                    None if finished.result.is_ok() => self.look_at_shared(ctx),
+                    None => self.end_audit(&Audit::default(), ctx),
+                },
                 Purpose::LastLook(op) => self.on_last_look(op, finished.result.ok(), ctx),
                 Purpose::Canary(op) => self.on_canary(op, finished.result.is_ok(), ctx),
                 Purpose::Operation { op, thread, session, began, reads } => {
@@ -288,19 +295,26 @@ impl HdfsClient {
             ClientCommand::Audit if self.load.shared => self.write_barrier(ctx),
             ClientCommand::Audit => {
                 let open = self.acknowledged.clone();
-                let audit = Audit { open, present: 0, absent: 0 };
-                self.read_page(audit, None, ctx);
+                self.read_page(Audit { open, ..Audit::default() }, ctx);
             }
         }
     }
 
-    /// Reads on after the name `after`, or ends.
-    fn read_page(&mut self, audit: Audit, after: Option<u64>, ctx: &mut Ctx<'_>) {
+    /// A deposed NameNode answers reads until it tries a write: one comes before what it lacks is
+    /// held to be lost, and before the last look at shared files.
+    fn write_barrier(&mut self, ctx: &mut Ctx<'_>) {
+        let request = Operation::Mkdirs.request(self.next_op(ctx));
+        let call = self.calls.invoke(SHARED, request.class(), request, ctx);
+        self.under_way.insert(call, Purpose::Barrier);
+    }
+
+    /// Reads on, or ends.
+    fn read_page(&mut self, audit: Audit, ctx: &mut Ctx<'_>) {
         if audit.open.is_empty() {
             return self.end_audit(&audit, ctx);
         }
         let directory = path_of(op_id(ctx.me().0, 0)).directory;
-        let request = ClientRequest::GetListing { directory, after };
+        let request = ClientRequest::GetListing { directory, after: audit.after };
         let call = self.calls.invoke(SHARED, request.class(), request, ctx);
         self.under_way.insert(call, Purpose::AuditPage);
         self.audit = Some(audit);
@@ -316,9 +330,18 @@ impl HdfsClient {
         let found: BTreeMap<u64, FileStatus> = entries.into_iter().collect();
         let through = last.unwrap_or(path_of(OpId(u64::MAX)).name);
         let read = super::api::client_namenode::FilePath { directory, name: through };
-        for op in audit.open.take_through(op_at(read)) {
+        let is_there = |op: OpId| {
             let status = found.get(&path_of(op).name);
-            let present = status.is_some_and(|status| status.content == content_of(op));
+            status.is_some_and(|status| status.content == content_of(op))
+        };
+        let mut rest = audit.open.clone();
+        let covered = Vec::from_iter(rest.take_through(op_at(read)));
+        if !audit.has_written && !covered.iter().all(|op| is_there(*op)) {
+            self.audit = Some(Audit { has_written: true, ..audit });
+            return self.write_barrier(ctx);
+        }
+        for op in covered {
+            let present = is_there(op);
             if present {
                 audit.present += 1;
             } else {
@@ -326,7 +349,7 @@ impl HdfsClient {
             }
             ctx.note(Fact::Audited { service: self.load.service, op, present });
         }
-        self.read_page(audit, last, ctx);
+        self.read_page(Audit { open: rest, after: last, ..audit }, ctx);
     }
 
     fn end_audit(&self, audit: &Audit, ctx: &mut Ctx<'_>) {

@@ -10,7 +10,7 @@ use crate::engine::dice::{self, below};
 use crate::engine::digest::hash;
 use crate::history::{Action, ContentHash, Fact, ObjectName, OpId, Outcome, Position, SessionName};
 use crate::systems::hdfs::api::client_namenode::{ClientRequest, ClientResponse, FilePath};
-use crate::systems::hdfs::client_load::{Operation, content_of};
+use crate::systems::hdfs::client_load::content_of;
 
 const SHARED_OPERATION: dice::Purpose = dice::Purpose::named("hdfs-client/shared-operation");
 /// So many files; few, so that clients meet.
@@ -36,13 +36,6 @@ impl HdfsClient {
         };
         ctx.note(Fact::Touched { op, object, action, content });
         request
-    }
-
-    /// A write before the last look: a deposed NameNode answers reads until it tries one.
-    pub(super) fn write_barrier(&mut self, ctx: &mut Ctx<'_>) {
-        let request = Operation::Mkdirs.request(self.next_op(ctx));
-        let call = self.calls.invoke(SHARED, request.class(), request, ctx);
-        self.under_way.insert(call, Purpose::Barrier);
     }
 
     /// The load is over and what was acknowledged is there for good: one look at each file.
