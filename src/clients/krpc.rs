@@ -3,7 +3,8 @@
 //! Here: connections that are made when they are needed, calls, how they end.
 //! Never here: what is called; whether anybody tries again.
 //! Modelled on: Kudu `src/kudu/rpc`: `proxy.cc`, `connection.cc`, `negotiation.cc`.
-//! Left out: authentication, calls that a busy server refuses, connections that close when idle.
+//! Left out: authentication, calls that a busy server refuses. The server closes a connection that
+//! is idle; here its client drops it at the next call, whether the server lived to do so or not.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::marker::PhantomData;
@@ -11,10 +12,13 @@ use std::marker::PhantomData;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Interface, Port, Tag, Timer, Turn};
-use crate::engine::time::SimDuration;
+use crate::engine::time::{Monotonic, SimDuration};
 
 /// `kRpcNegotiationTimeoutMs`: until then a connection is there, or it failed.
 const NEGOTIATION_MAX: SimDuration = SimDuration::from_secs(3);
+
+/// `rpc_default_keepalive_time_ms`: for so long a connection may be idle.
+const IDLE_MAX: SimDuration = SimDuration::from_secs(65);
 
 const NEGOTIATION: u32 = 0;
 const CALL: u32 = 1;
@@ -91,6 +95,9 @@ struct Link<S: Service> {
     /// Until when it has to be there; none: it is.
     limit: Option<Timer>,
     waiting: Vec<Packet<S>>,
+    /// Calls that have not been answered, in time or late; and when one last was.
+    unanswered: u32,
+    heard: Monotonic,
 }
 
 /// The calls of one process to servers of a kind.
@@ -126,11 +133,20 @@ impl<S: Service> Calls<S> {
         let (number, base_kind) = (self.last, self.base_kind);
         let limit = ctx.arm(patience, Tag::with(base_kind + CALL, number.into()));
         self.open.insert(number, (server, limit));
+        let heard = ctx.now().monotonic;
+        let was_idle =
+            |link: &&Link<S>| link.unanswered == 0 && IDLE_MAX <= heard.since(link.heard);
+        if let Some(idle) = self.links.get(&server).filter(was_idle) {
+            ctx.close(idle.conn);
+            self.links.remove(&server);
+        }
         let link = self.links.entry(server).or_insert_with(|| {
             let conn = ctx.connect::<Krpc<S>>(server, port);
             let negotiation = Tag::with(base_kind + NEGOTIATION, server.0.into());
-            Link { conn, limit: Some(ctx.arm(NEGOTIATION_MAX, negotiation)), waiting: Vec::new() }
+            let limit = Some(ctx.arm(NEGOTIATION_MAX, negotiation));
+            Link { conn, limit, waiting: Vec::new(), unanswered: 0, heard }
         });
+        link.unanswered += 1;
         let packet = Packet::Call(number, request);
         match link.limit {
             None => ctx.send::<Krpc<S>>(link.conn, packet),
@@ -179,6 +195,8 @@ impl<S: Service> Calls<S> {
             }
             ConnEvent::Message(slot) => {
                 if let Packet::Reply(number, response) = ctx.take::<Krpc<S>>(slot) {
+                    link.unanswered = link.unanswered.saturating_sub(1);
+                    link.heard = ctx.now().monotonic;
                     self.end(number, Ended::Answered(response), ctx);
                 }
             }
