@@ -55,6 +55,8 @@ pub(super) struct Site {
     pub(super) names: Vec<(ProcessId, ProcessId)>,
     /// Balancers on the way, which are closed when they leave.
     pub(super) doors: Vec<ProcessId>,
+    /// Whether other users are at home there.
+    pub(super) has_own_users: bool,
     /// Jobs that copy to it what another site has.
     pub(super) copies: Vec<ProcessId>,
 }
@@ -244,10 +246,12 @@ impl SiteFailover {
     }
 
     /// Closes the balancers of the site that is left, or whoever is connected would stay and wait
-    /// for it; opens those of the other.
+    /// for it; opens those of the other. Those that a site's own users need stay open.
     fn move_doors(&mut self, to: usize, ctx: &mut Ctx<'_>) {
         let sites = &self.plan.sites;
-        self.errands.tell(&sites[self.site].doors, StatsCommand::Maintenance, ctx);
+        if !sites[self.site].has_own_users {
+            self.errands.tell(&sites[self.site].doors, StatsCommand::Maintenance, ctx);
+        }
         self.errands.tell(&sites[to].doors, StatsCommand::Ready, ctx);
     }
 

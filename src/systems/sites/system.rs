@@ -277,7 +277,11 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
             names.map(|name| name.process).zip(led_to.into_iter().cycle()).collect::<Vec<_>>()
         });
         let (doors, copies) = (of(DOOR).collect(), of("distcp").chain(of("kudu-backup")).collect());
-        sites.push(Site { names: names.collect(), doors, copies, namenodes });
+        let mut others = population.of_role(ROLE).filter(|other| other.group != placed.group);
+        let home =
+            |other: &Placed| listed(&other.config.get(keys::NAMESERVICES)).into_iter().next();
+        let has_own_users = others.any(|other| home(other).as_ref() == Some(&nameservice));
+        sites.push(Site { names: names.collect(), doors, has_own_users, copies, namenodes });
     }
     let database = |name: &String| -> Result<ProcessId, String> {
         let found = population.named(name).filter(|placed| placed.role == DATABASE);
