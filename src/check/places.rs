@@ -1,4 +1,4 @@
-//! Places: what one host, rack or site takes along when it is lost.
+//! Places: what one host, rack, site or domain takes along when it is lost.
 //!
 //! Here: a single place without which nobody serves, though there are spares elsewhere.
 //! Never here: too few voters (`voters`); sets of several hosts (`cuts`).

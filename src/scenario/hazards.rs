@@ -74,7 +74,7 @@ fn percent<'de, D: Deserializer<'de>>(from: D) -> Result<u64, D::Error> {
     (percent <= 100).then_some(percent).ok_or_else(|| Error::custom("expected 0 to 100"))
 }
 
-/// A host, rack or site that can fail.
+/// A host, rack, site or domain that can fail.
 #[derive(Clone, Debug)]
 pub struct Place {
     /// As a fault names it.

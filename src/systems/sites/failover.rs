@@ -53,7 +53,7 @@ pub(super) struct Site {
     pub(super) namenodes: Vec<ServerAddress>,
     /// Whom each name leads to that applications use, while they are served here.
     pub(super) names: Vec<(ProcessId, ProcessId)>,
-    /// Balancers on the way, which are closed when they leave.
+    /// Balancers on the way, which are closed when they leave, unless others need them.
     pub(super) doors: Vec<ProcessId>,
     /// Whether other users are at home there.
     pub(super) has_own_users: bool,
