@@ -23,7 +23,7 @@ mod words;
 
 use std::process::ExitCode;
 
-use hadr::engine::config::{KeySpec, Profile, ReadAs, Suffix, Unit};
+use hadr::engine::config::{KeySpec, Profile, ReadAs, Suffix, Unit, Zero};
 use hadr::engine::{SimDuration, World};
 use hadr::history::{NoteName, Role};
 use hadr::systems::{
@@ -42,6 +42,7 @@ const LEASE_SPAN: &KeySpec<SimDuration> = &KeySpec {
     suffix: Suffix::None,
     unit: Unit::Millis,
     read_as: ReadAs::Span,
+    zero: Zero::Refused,
     defaults: &[(RELEASE_1, SimDuration::from_secs(6))],
     sweep: (SimDuration::from_secs(1), SimDuration::from_secs(60)),
     meaning: "How long a lease lasts unless it is renewed, which is tried thrice; milliseconds.",

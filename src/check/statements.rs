@@ -268,11 +268,14 @@ fn patient(design: &Design<'_>) -> Option<Finding> {
     let silent = [fault("silence", "busiest-metastore", "10s", "never")];
     let injury = "a Metastore's host is silent";
     let drill = Drill::new(injury, Load::Tables, &silent, Shows::SomeWait);
+    let waits = match patience {
+        SimDuration::MAX => "without a limit before it".to_string(),
+        _ => format!("for {} s before it", seconds(patience)),
+    };
     let finding = Finding::about(&PATIENT, design.written(&reads)).says(
         format!(
-            "When a Metastore's host is lost, whoever was talking to it waits for {} s before it \
-             tries the other one.",
-            seconds(patience)
+            "When a Metastore's host is lost, whoever was talking to it waits {waits} tries the \
+             other one."
         ),
         format!("{} = {SOUND_TIMEOUT}", design.name_of(&reads)),
     );

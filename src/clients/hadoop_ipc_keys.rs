@@ -93,6 +93,7 @@ key_table! {
     IPC_SERVER_LISTEN_QUEUE_SIZE: u64 {
         name: "ipc.server.listen.queue.size",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 256)],
         sweep: (16, 4_096),
         mechanism: "hadoop-ipc/server",

@@ -51,6 +51,17 @@ pub enum ReadAs {
     Long,
 }
 
+/// What a 0 under a key is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Zero {
+    /// A value like any other, or one to which the model itself gives a meaning.
+    Taken,
+    /// No limit, as upstream says: a process reads the largest value that there is.
+    Unlimited,
+    /// A mistake: a round without a pause, a wait that is over at once, a pool without a place.
+    Refused,
+}
+
 /// One configuration key.
 pub struct KeySpec<T: 'static> {
     /// As upstream writes it.
@@ -63,6 +74,8 @@ pub struct KeySpec<T: 'static> {
     pub unit: Unit,
     /// How upstream reads it, if it is a span.
     pub read_as: ReadAs,
+    /// What a 0 is.
+    pub zero: Zero,
     /// Stock value per profile; the last row whose profile matches, else the last row.
     pub defaults: &'static [(Profile, T)],
     /// A sensible range for sweeps, both ends included.
@@ -79,6 +92,12 @@ pub trait Value: Copy + fmt::Debug + Send + Sync {
     type Out;
     /// What the type is called in an error message.
     const EXPECTED: &'static str;
+    /// What stands for no limit, if the type can be one.
+    const UNLIMITED: Option<Self> = None;
+    /// Whether it is 0, however that was spelt; asked only where the row makes something of it.
+    fn is_zero(_value: &Self::Out) -> bool {
+        false
+    }
     /// Reads an operator's text.
     ///
     /// # Errors
@@ -93,6 +112,10 @@ pub trait Value: Copy + fmt::Debug + Send + Sync {
 impl Value for u64 {
     type Out = u64;
     const EXPECTED: &'static str = "a whole number";
+    const UNLIMITED: Option<u64> = Some(u64::MAX);
+    fn is_zero(value: &u64) -> bool {
+        *value == 0
+    }
     fn parse(text: &str, unit: Unit) -> Result<u64, String> {
         let text = text.trim();
         if unit == Unit::Bytes {
@@ -129,6 +152,9 @@ impl Value for bool {
 impl Value for &'static str {
     type Out = String;
     const EXPECTED: &'static str = "a text";
+    fn is_zero(value: &String) -> bool {
+        value.chars().all(|letter| matches!(letter, '0' | '.'))
+    }
     fn parse(text: &str, _unit: Unit) -> Result<String, String> {
         Ok(text.trim().to_string())
     }
@@ -172,6 +198,10 @@ impl Value for Millionths {
 impl Value for SimDuration {
     type Out = SimDuration;
     const EXPECTED: &'static str = "a span such as 60s, 500ms or a bare number";
+    const UNLIMITED: Option<SimDuration> = Some(SimDuration::MAX);
+    fn is_zero(value: &SimDuration) -> bool {
+        value.is_zero()
+    }
     fn parse(text: &str, unit: Unit) -> Result<SimDuration, String> {
         parse_span(text, Some(unit))
     }
@@ -266,6 +296,7 @@ macro_rules! key_table {
             $(suffix: $suffix:ident,)?
             unit: $unit:ident,
             $(read_as: $read_as:ident,)?
+            $(zero: $zero:ident,)?
             stock: $stock:expr,
             sweep: $sweep:expr,
             mechanism: $mechanism:literal $(,)?
@@ -285,6 +316,10 @@ macro_rules! key_table {
                     read_as: $crate::engine::config::key_table!(
                         @or $crate::engine::config::ReadAs::Span,
                         $($crate::engine::config::ReadAs::$read_as)?
+                    ),
+                    zero: $crate::engine::config::key_table!(
+                        @or $crate::engine::config::Zero::Taken,
+                        $($crate::engine::config::Zero::$zero)?
                     ),
                     defaults: $stock,
                     sweep: $sweep,
@@ -310,6 +345,8 @@ pub trait Key: Sync {
     fn suffix(&self) -> Suffix;
     /// Unit of a bare number.
     fn unit(&self) -> Unit;
+    /// What a 0 is.
+    fn zero(&self) -> Zero;
     /// What it means.
     fn meaning(&self) -> &'static str;
     /// The room of the model that reads it.
@@ -351,6 +388,9 @@ impl<T: Value> Key for KeySpec<T> {
     fn unit(&self) -> Unit {
         self.unit
     }
+    fn zero(&self) -> Zero {
+        self.zero
+    }
     fn meaning(&self) -> &'static str {
         self.meaning
     }
@@ -370,7 +410,12 @@ impl<T: Value> Key for KeySpec<T> {
         (self.sweep.0.print(self.unit), self.sweep.1.print(self.unit))
     }
     fn check(&self, text: &str) -> Result<(), String> {
-        T::parse(text, self.unit).map(|_| ())
+        let value = T::parse(text, self.unit)?;
+        if self.zero == Zero::Refused && T::is_zero(&value) {
+            let (low, high) = self.sweep_text();
+            return Err(format!("expected more than 0, found \"{text}\"; try {low} to {high}"));
+        }
+        Ok(())
     }
     fn upstream_takes(&self, text: &str) -> bool {
         match self.read_as {
@@ -424,11 +469,15 @@ impl Config {
     /// What the operator wrote, the longest suffix first, else the stock value of the profile.
     /// Read once, when a process is built: this is no hot path.
     pub fn get<T: Value>(&self, key: &KeySpec<T>) -> T::Out {
-        match self.said(key) {
+        let value = match self.said(key) {
             Some((_, text)) => T::parse(text, key.unit)
                 .unwrap_or_else(|why| panic!("{}: {why}; the loader checks every value", key.name)),
             None => key.stock(self.profile).out(),
+        };
+        if key.zero == Zero::Unlimited && T::is_zero(&value) {
+            return T::UNLIMITED.expect("only counts and spans are limits").out();
         }
+        value
     }
 
     /// What the operator wrote for a key, the longest suffix first, and under which name.
@@ -458,6 +507,7 @@ mod tests {
         suffix: Suffix::NameNode,
         unit: Unit::Millis,
         read_as: ReadAs::Int,
+        zero: Zero::Taken,
         defaults: &[(OLD, SimDuration::ZERO), (NEW, SimDuration::from_millis(120_000))],
         sweep: (SimDuration::from_millis(5_000), SimDuration::from_millis(300_000)),
         meaning: "",
@@ -474,6 +524,18 @@ mod tests {
         assert_eq!(config.get(RPC_TIMEOUT), SimDuration::from_secs(60));
         let nn2 = config.scoped(Some("ns1"), Some("nn2"));
         assert_eq!(nn2.get(RPC_TIMEOUT), SimDuration::from_secs(5));
+    }
+
+    #[test]
+    fn a_zero_is_what_the_row_says_however_it_is_spelt() {
+        let row = |zero| KeySpec { zero, ..*RPC_TIMEOUT };
+        for text in ["0", "0s", "0.0ms"] {
+            let config = Config::stock(NEW).with(RPC_TIMEOUT.name, text);
+            assert_eq!(config.get(&row(Zero::Taken)), SimDuration::ZERO);
+            assert_eq!(config.get(&row(Zero::Unlimited)), SimDuration::MAX);
+            assert!(row(Zero::Refused).check(text).is_err());
+        }
+        assert_eq!(row(Zero::Refused).check("1ns"), Ok(()));
     }
 
     #[test]

@@ -10,7 +10,7 @@ use super::model::{Placed, Scenario};
 use super::settings::find;
 use super::tree::{Node, Table};
 use super::vocabulary::Vocabulary;
-use crate::engine::config::parse_span;
+use crate::engine::config::{Zero, parse_span};
 use crate::engine::time::SimDuration;
 
 /// A stretch of one line of a file.
@@ -95,7 +95,7 @@ pub struct Reads {
     pub text: String,
     /// Whether it is the release's stock value.
     pub stock: bool,
-    /// The value, if the key is a span.
+    /// The value, if the key is a span; `SimDuration::MAX` for a 0 that is no limit.
     pub span: Option<SimDuration>,
 }
 
@@ -118,6 +118,8 @@ impl Scenario {
         // Hadoop reads a flag in any case.
         let text = if row.expected() == "true or false" { text.to_ascii_lowercase() } else { text };
         let span = parse_span(&text, Some(row.unit())).ok();
+        let is_unlimited = row.zero() == Zero::Unlimited && span == Some(SimDuration::ZERO);
+        let span = if is_unlimited { Some(SimDuration::MAX) } else { span };
         Reads { name, text, stock, span }
     }
 }

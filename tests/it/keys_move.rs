@@ -7,6 +7,7 @@
 //! Modelled on: DESIGN section 2, "Keys".
 
 mod cases;
+mod zero;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;

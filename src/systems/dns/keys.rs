@@ -27,6 +27,7 @@ key_table! {
     REQUEST_INTERVAL: SimDuration {
         name: "RequestInterval",
         unit: Secs,
+        zero: Refused,
         stock: &[(ROUTE_53, s(30))],
         sweep: (s(10), s(30)),
         mechanism: "dns/checks",

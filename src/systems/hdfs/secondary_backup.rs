@@ -26,6 +26,7 @@ key_table! {
     HADR_FSIMAGE_BACKUP_PERIOD: SimDuration {
         name: "hadr.fsimage-backup.period",
         unit: Secs,
+        zero: Refused,
         stock: &[(HADOOP_3_4, SimDuration::from_secs(86_400))],
         sweep: (SimDuration::from_secs(600), SimDuration::from_secs(604_800)),
         mechanism: "hdfs/fsimage-backup",

@@ -52,20 +52,22 @@ key_table! {
         sweep: (0, 10),
         mechanism: "hms/client",
     }
-    /// How long a client waits for an answer; seconds.
+    /// How long a client waits for an answer; seconds. 0 is no limit.
     CLIENT_SOCKET_TIMEOUT: SimDuration {
         name: "metastore.client.socket.timeout",
         deprecated: &["hive.metastore.client.socket.timeout"],
         unit: Secs,
+        zero: Unlimited,
         stock: &[(HIVE_4_0, s(600))],
         sweep: (s(5), s(3_600)),
         mechanism: "hms/client",
     }
-    /// How long a client waits for a connect; seconds.
+    /// How long a client waits for a connect; seconds. 0 is no limit.
     CLIENT_CONNECTION_TIMEOUT: SimDuration {
         name: "metastore.client.connection.timeout",
         deprecated: &["hive.metastore.client.connection.timeout"],
         unit: Secs,
+        zero: Unlimited,
         stock: &[(HIVE_4_0, s(600))],
         sweep: (s(5), s(3_600)),
         mechanism: "hms/client",
@@ -127,14 +129,16 @@ key_table! {
     CONNECTION_POOLING_MAX_CONNECTIONS: u64 {
         name: "datanucleus.connectionPool.maxPoolSize",
         unit: Plain,
+        zero: Refused,
         stock: &[(HIVE_4_0, 10)],
         sweep: (1, 200),
         mechanism: "hms/pool",
     }
-    /// How long a call waits for one of them; milliseconds.
+    /// How long a call waits for one of them; milliseconds. 0 is no limit.
     CONNECTION_TIMEOUT: SimDuration {
         name: "hikaricp.connectionTimeout",
         unit: Millis,
+        zero: Unlimited,
         stock: &[(HIVE_4_0, s(30))],
         sweep: (SimDuration::from_millis(250), s(600)),
         mechanism: "hms/pool",
@@ -162,6 +166,7 @@ key_table! {
         name: "metastore.txn.timeout",
         deprecated: &["hive.txn.timeout"],
         unit: Secs,
+        zero: Refused,
         stock: &[(HIVE_4_0, s(300))],
         sweep: (s(30), s(3_600)),
         mechanism: "hms/txns",
@@ -171,6 +176,7 @@ key_table! {
         name: "metastore.acid.housekeeper.interval",
         deprecated: &["hive.metastore.acid.housekeeper.interval"],
         unit: Secs,
+        zero: Refused,
         stock: &[(HIVE_4_0, s(60))],
         sweep: (s(5), s(600)),
         mechanism: "hms/housekeeping",
@@ -214,6 +220,7 @@ key_table! {
     COMPACTOR_CHECK_INTERVAL: SimDuration {
         name: "hive.compactor.check.interval",
         unit: Secs,
+        zero: Refused,
         stock: &[(HIVE_4_0, s(300))],
         sweep: (s(5), s(3_600)),
         mechanism: "hms/compactor",
@@ -230,6 +237,7 @@ key_table! {
     COMPACTOR_WORKER_SLEEP_TIME: SimDuration {
         name: "hive.compactor.worker.sleep.time",
         unit: Millis,
+        zero: Refused,
         stock: &[(HIVE_4_0, s(10))],
         sweep: (s(1), s(60)),
         mechanism: "hms/compactor",
@@ -254,6 +262,7 @@ key_table! {
     HADR_HIVE_REPL_INTERVAL: SimDuration {
         name: "hadr.hive-repl.interval",
         unit: Secs,
+        zero: Refused,
         stock: &[(HIVE_4_0, s(900))],
         sweep: (s(60), s(86_400)),
         mechanism: "hms/repl",

@@ -24,6 +24,7 @@ key_table! {
     HEARTBEAT_FREQUENCY: SimDuration {
         name: "statestore_heartbeat_frequency_ms",
         unit: Millis,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(1))],
         sweep: (ms(50), s(10)),
         mechanism: "impala/statestore",
@@ -40,6 +41,7 @@ key_table! {
     HEARTBEAT_TCP_TIMEOUT: SimDuration {
         name: "statestore_heartbeat_tcp_timeout_seconds",
         unit: Secs,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(3))],
         sweep: (s(1), s(30)),
         mechanism: "impala/statestore",
@@ -48,6 +50,7 @@ key_table! {
     NUM_HEARTBEAT_THREADS: u64 {
         name: "statestore_num_heartbeat_threads",
         unit: Plain,
+        zero: Refused,
         stock: &[(IMPALA_5_0, 10)],
         sweep: (1, 100),
         mechanism: "impala/statestore",
@@ -56,6 +59,7 @@ key_table! {
     PRIORITY_UPDATE_FREQUENCY: SimDuration {
         name: "statestore_priority_update_frequency_ms",
         unit: Millis,
+        zero: Refused,
         stock: &[(IMPALA_5_0, ms(100))],
         sweep: (ms(10), s(2)),
         mechanism: "impala/statestore",
@@ -64,6 +68,7 @@ key_table! {
     UPDATE_FREQUENCY: SimDuration {
         name: "statestore_update_frequency_ms",
         unit: Millis,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(2))],
         sweep: (ms(100), s(10)),
         mechanism: "impala/statestore",
@@ -72,6 +77,7 @@ key_table! {
     NUM_PRIORITY_UPDATE_THREADS: u64 {
         name: "statestore_num_priority_update_threads",
         unit: Plain,
+        zero: Refused,
         stock: &[(IMPALA_5_0, 10)],
         sweep: (1, 100),
         mechanism: "impala/statestore",
@@ -80,6 +86,7 @@ key_table! {
     UPDATE_TCP_TIMEOUT: SimDuration {
         name: "statestore_update_tcp_timeout_seconds",
         unit: Secs,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(300))],
         sweep: (s(3), s(600)),
         mechanism: "impala/statestore",
@@ -168,6 +175,7 @@ key_table! {
     LOCAL_CATALOG_CACHE_EXPIRATION: SimDuration {
         name: "local_catalog_cache_expiration_s",
         unit: Secs,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(3_600))],
         sweep: (s(1), s(7_200)),
         mechanism: "impala/local-catalog",
@@ -188,10 +196,11 @@ key_table! {
         sweep: (1, 60),
         mechanism: "impala/coordinator",
     }
-    /// How long one may take; milliseconds.
+    /// How long one may take; milliseconds. 0 is no limit.
     CATALOG_CLIENT_TIMEOUT: SimDuration {
         name: "catalog_client_rpc_timeout_ms",
         unit: Millis,
+        zero: Unlimited,
         stock: &[(IMPALA_5_0, s(36_000))],
         sweep: (s(5), s(36_000)),
         mechanism: "impala/coordinator",
@@ -208,6 +217,7 @@ key_table! {
     SUBSCRIBER_TIMEOUT: SimDuration {
         name: "statestore_subscriber_timeout_seconds",
         unit: Secs,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(30))],
         sweep: (s(2), s(120)),
         mechanism: "impala/subscriber",
@@ -265,6 +275,7 @@ key_table! {
     HADR_SWIM_PROBE_INTERVAL: SimDuration {
         name: "hadr.swim.probe-interval",
         unit: Millis,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(1))],
         sweep: (ms(600), s(5)),
         mechanism: "impala/gossip",
@@ -337,6 +348,7 @@ key_table! {
     STATUS_REPORT_MAX_RETRY: SimDuration {
         name: "status_report_max_retry_s",
         unit: Secs,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(600))],
         sweep: (s(10), s(3_600)),
         mechanism: "impala/coordinator",
@@ -345,6 +357,7 @@ key_table! {
     HADR_STATESTORED_LEASE: SimDuration {
         name: "hadr.statestored.lease",
         unit: Millis,
+        zero: Refused,
         stock: &[(IMPALA_5_0, s(10))],
         sweep: (s(4), s(40)),
         mechanism: "impala/statestore-shared",

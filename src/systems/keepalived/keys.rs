@@ -20,6 +20,7 @@ key_table! {
     ADVERT_INT: SimDuration {
         name: "advert_int",
         unit: Secs,
+        zero: Refused,
         stock: &[(KEEPALIVED_2_3, s(1))],
         sweep: (s(1), s(20)),
         mechanism: "keepalived/vrrp",
@@ -52,6 +53,7 @@ key_table! {
     SCRIPT_INTERVAL: SimDuration {
         name: "vrrp_script interval",
         unit: Secs,
+        zero: Refused,
         stock: &[(KEEPALIVED_2_3, s(1))],
         sweep: (s(1), s(30)),
         mechanism: "keepalived/checks",
@@ -85,6 +87,7 @@ key_table! {
     DELAY_LOOP: SimDuration {
         name: "delay_loop",
         unit: Secs,
+        zero: Refused,
         stock: &[(KEEPALIVED_2_3, s(60))],
         sweep: (s(1), s(60)),
         mechanism: "keepalived/lvs",
@@ -93,6 +96,7 @@ key_table! {
     CONNECT_TIMEOUT: SimDuration {
         name: "connect_timeout",
         unit: Secs,
+        zero: Refused,
         stock: &[(KEEPALIVED_2_3, s(5))],
         sweep: (s(1), s(30)),
         mechanism: "keepalived/lvs",

@@ -23,6 +23,7 @@ key_table! {
     RAFT_HEARTBEAT_INTERVAL: SimDuration {
         name: "raft_heartbeat_interval_ms",
         unit: Millis,
+        zero: Refused,
         stock: &[(KUDU_1_18, ms(500))],
         sweep: (ms(50), s(5)),
         mechanism: "kudu/consensus",
@@ -31,6 +32,7 @@ key_table! {
     LEADER_FAILURE_MAX_MISSED_HEARTBEAT_PERIODS: &'static str {
         name: "leader_failure_max_missed_heartbeat_periods",
         unit: Plain,
+        zero: Refused,
         stock: &[(KUDU_1_18, "3.0")],
         sweep: ("1.5", "20"),
         mechanism: "kudu/consensus",
@@ -55,6 +57,7 @@ key_table! {
     FOLLOWER_UNAVAILABLE_CONSIDERED_FAILED: SimDuration {
         name: "follower_unavailable_considered_failed_sec",
         unit: Secs,
+        zero: Refused,
         stock: &[(KUDU_1_18, s(300))],
         sweep: (s(30), s(3_600)),
         mechanism: "kudu/replacement",
@@ -63,6 +66,7 @@ key_table! {
     CONSENSUS_RPC_TIMEOUT: SimDuration {
         name: "consensus_rpc_timeout_ms",
         unit: Millis,
+        zero: Refused,
         stock: &[(KUDU_1_18, s(30))],
         sweep: (s(1), s(120)),
         mechanism: "kudu/consensus",
@@ -88,6 +92,7 @@ key_table! {
     DEFAULT_NUM_REPLICAS: u64 {
         name: "default_num_replicas",
         unit: Plain,
+        zero: Refused,
         stock: &[(KUDU_1_18, 3)],
         sweep: (1, 7),
         mechanism: "kudu/placement",
@@ -105,6 +110,7 @@ key_table! {
     HEARTBEAT_INTERVAL: SimDuration {
         name: "heartbeat_interval_ms",
         unit: Millis,
+        zero: Refused,
         stock: &[(KUDU_1_18, s(1))],
         sweep: (ms(100), s(10)),
         mechanism: "kudu/heartbeats",
@@ -113,6 +119,7 @@ key_table! {
     HEARTBEAT_RPC_TIMEOUT: SimDuration {
         name: "heartbeat_rpc_timeout_ms",
         unit: Millis,
+        zero: Refused,
         stock: &[(KUDU_1_18, s(15))],
         sweep: (s(1), s(60)),
         mechanism: "kudu/heartbeats",
@@ -121,6 +128,7 @@ key_table! {
     TSERVER_UNRESPONSIVE_TIMEOUT: SimDuration {
         name: "tserver_unresponsive_timeout_ms",
         unit: Millis,
+        zero: Refused,
         stock: &[(KUDU_1_18, s(60))],
         sweep: (s(5), s(600)),
         mechanism: "kudu/placement",
@@ -129,6 +137,7 @@ key_table! {
     DEFAULT_RPC_TIMEOUT: SimDuration {
         name: "default_rpc_timeout",
         unit: Millis,
+        zero: Refused,
         stock: &[(KUDU_1_18, s(10))],
         sweep: (s(2), s(180)),
         mechanism: "kudu/client",
@@ -146,6 +155,7 @@ key_table! {
     HADR_KUDU_BACKUP_INTERVAL: SimDuration {
         name: "hadr.kudu-backup.interval",
         unit: Millis,
+        zero: Refused,
         stock: &[(KUDU_1_18, s(3_600))],
         sweep: (s(300), s(86_400)),
         mechanism: "kudu/backup",

@@ -37,6 +37,7 @@ key_table! {
     INTER: SimDuration {
         name: "inter",
         unit: Millis,
+        zero: Refused,
         stock: &[(HAPROXY_2_6, s(2))],
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "proxy/checks",
@@ -65,10 +66,11 @@ key_table! {
         sweep: (0, 20),
         mechanism: "proxy/sessions",
     }
-    /// How long a connect to a server may take; milliseconds.
+    /// How long a connect to a server may take; milliseconds. 0 is no limit.
     TIMEOUT_CONNECT: SimDuration {
         name: "timeout connect",
         unit: Millis,
+        zero: Unlimited,
         stock: &[(HAPROXY_2_6, s(5))],
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "proxy/sessions",

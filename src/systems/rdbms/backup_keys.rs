@@ -27,6 +27,7 @@ key_table! {
     HADR_LOG_INTERVAL: SimDuration {
         name: "hadr.database-backup.log-interval",
         unit: Secs,
+        zero: Refused,
         stock: &[(MARIADB_10_11, s(300))],
         sweep: (s(60), s(3_600)),
         mechanism: "rdbms/backup",
@@ -35,6 +36,7 @@ key_table! {
     HADR_BACKUP_INTERVAL: SimDuration {
         name: "hadr.database-backup.interval",
         unit: Secs,
+        zero: Refused,
         stock: &[(MARIADB_10_11, s(86_400))],
         sweep: (s(3_600), s(604_800)),
         mechanism: "rdbms/backup",

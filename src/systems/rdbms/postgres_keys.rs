@@ -37,6 +37,7 @@ key_table! {
         name: "wal_writer_delay",
         unit: Millis,
         read_as: Long,
+        zero: Refused,
         stock: &[(POSTGRESQL_17, SimDuration::from_millis(200))],
         sweep: (SimDuration::from_millis(1), s(10)),
         mechanism: "rdbms/postgres",
@@ -50,11 +51,13 @@ key_table! {
         sweep: (s(11), s(600)),
         mechanism: "rdbms/postgres",
     }
-    /// How long a standby hears nothing of its primary before it connects anew; milliseconds.
+    /// How long a standby hears nothing of its primary before it connects anew; milliseconds. 0 is
+    /// no limit.
     WAL_RECEIVER_TIMEOUT: SimDuration {
         name: "wal_receiver_timeout",
         unit: Millis,
         read_as: Long,
+        zero: Unlimited,
         stock: &[(POSTGRESQL_17, s(60))],
         sweep: (s(11), s(600)),
         mechanism: "rdbms/postgres",
@@ -64,6 +67,7 @@ key_table! {
         name: "wal_retrieve_retry_interval",
         unit: Millis,
         read_as: Long,
+        zero: Refused,
         stock: &[(POSTGRESQL_17, s(5))],
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "rdbms/postgres",
@@ -88,6 +92,7 @@ pub mod patroni {
             name: "ttl",
             unit: Secs,
             read_as: Long,
+            zero: Refused,
             stock: &[(POSTGRESQL_17, s(30))],
             sweep: (s(20), s(40)),
             mechanism: "rdbms/patroni",
@@ -97,6 +102,7 @@ pub mod patroni {
             name: "loop_wait",
             unit: Secs,
             read_as: Long,
+            zero: Refused,
             stock: &[(POSTGRESQL_17, s(10))],
             sweep: (s(1), s(20)),
             mechanism: "rdbms/patroni",
@@ -106,6 +112,7 @@ pub mod patroni {
             name: "retry_timeout",
             unit: Secs,
             read_as: Long,
+            zero: Refused,
             stock: &[(POSTGRESQL_17, s(10))],
             sweep: (s(3), s(20)),
             mechanism: "rdbms/patroni",

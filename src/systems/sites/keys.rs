@@ -36,6 +36,7 @@ key_table! {
     CHECK_INTERVAL: SimDuration {
         name: "hadr.site-failover.check-interval",
         unit: Secs,
+        zero: Refused,
         stock: &[(PLAIN, s(30))],
         sweep: (s(5), s(300)),
         mechanism: "sites/watch",

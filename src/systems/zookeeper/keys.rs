@@ -25,6 +25,7 @@ key_table! {
         name: "tickTime",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(ZOOKEEPER_3_8, ms(2_000))],
         sweep: (ms(100), ms(10_000)),
         mechanism: "zookeeper/ticks",
@@ -34,6 +35,7 @@ key_table! {
     INIT_LIMIT: u64 {
         name: "initLimit",
         unit: Plain,
+        zero: Refused,
         stock: &[(ZOOKEEPER_3_8, 10)],
         sweep: (1, 100),
         mechanism: "zookeeper/quorum",
@@ -43,6 +45,7 @@ key_table! {
     SYNC_LIMIT: u64 {
         name: "syncLimit",
         unit: Plain,
+        zero: Refused,
         stock: &[(ZOOKEEPER_3_8, 5)],
         sweep: (1, 50),
         mechanism: "zookeeper/quorum",
@@ -93,6 +96,7 @@ key_table! {
     CNX_TIMEOUT: SimDuration {
         name: "cnxTimeout",
         unit: Millis,
+        zero: Refused,
         stock: &[(ZOOKEEPER_3_8, ms(5_000))],
         sweep: (ms(500), ms(60_000)),
         mechanism: "zookeeper/election-port",
@@ -148,10 +152,11 @@ key_table! {
         sweep: ("no", "yes"),
         mechanism: "zookeeper/log",
     }
-    /// Most transactions synced together.
+    /// Most transactions synced together. 0 is no limit.
     MAX_BATCH_SIZE: u64 {
         name: "maxBatchSize",
         unit: Plain,
+        zero: Unlimited,
         stock: &[(ZOOKEEPER_3_8, 1_000)],
         sweep: (1, 10_000),
         mechanism: "zookeeper/log",
@@ -185,6 +190,7 @@ key_table! {
     FASTLEADER_MIN_NOTIFICATION_INTERVAL: SimDuration {
         name: "fastleader.minNotificationInterval",
         unit: Millis,
+        zero: Refused,
         stock: &[(ZOOKEEPER_3_8, ms(200))],
         sweep: (ms(50), ms(5_000)),
         mechanism: "zookeeper/election",
@@ -193,6 +199,7 @@ key_table! {
     FASTLEADER_MAX_NOTIFICATION_INTERVAL: SimDuration {
         name: "fastleader.maxNotificationInterval",
         unit: Millis,
+        zero: Refused,
         stock: &[(ZOOKEEPER_3_8, ms(60_000))],
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/election",
@@ -210,6 +217,7 @@ key_table! {
     CLIENT_SESSION_TIMEOUT: SimDuration {
         name: "hadr.client.session-timeout",
         unit: Millis,
+        zero: Refused,
         stock: &[(ZOOKEEPER_3_8, ms(10_000))],
         sweep: (ms(4_000), ms(40_000)),
         mechanism: "zookeeper/sessions",

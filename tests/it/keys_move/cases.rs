@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hadr::runner::{Session, Watch};
-use hadr::scenario::{Document, FileReader, Vocabulary, load};
+use hadr::scenario::{Complaint, Document, FileReader, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
 /// A small cluster under little load, and what happens to it.
@@ -1711,13 +1711,22 @@ impl Small {
         text
     }
 
+    /// The case, with a section's key set to a value.
+    pub(super) fn scenario(
+        &self,
+        set: Option<(&str, &str, &str)>,
+        words: &Vocabulary,
+    ) -> Result<Scenario, Complaint> {
+        let loaded = load("small.toml", &[], &Inline(self.text(set)), words)?;
+        let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
+        Ok(*scenario)
+    }
+
     /// The history's digest; section, key and value may be set.
     pub(super) fn history(&self, set: Option<(&str, &str, &str)>, registry: &Arc<Registry>) -> u64 {
-        let words = Vocabulary::of(registry);
-        let loaded = load("small.toml", &[], &Inline(self.text(set)), &words);
-        let loaded = loaded.unwrap_or_else(|complaint| panic!("{}: {complaint}", self.name));
-        let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
-        let session = Session::open(Arc::new(*scenario), registry.clone(), 0, Watch::default());
+        let scenario = self.scenario(set, &Vocabulary::of(registry));
+        let scenario = scenario.unwrap_or_else(|complaint| panic!("{}: {complaint}", self.name));
+        let session = Session::open(Arc::new(scenario), registry.clone(), 0, Watch::default());
         // Some ends of some ranges are refused, which is an effect as well.
         session.map_or(0, |session| session.finish().history_digest)
     }

@@ -95,17 +95,19 @@ key_table! {
         name: "dfs.blocksize",
         deprecated: &["dfs.block.size"],
         unit: Bytes,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 134_217_728)],
         sweep: (1_048_576, 1_073_741_824),
         mechanism: "hdfs/pipeline",
     }
     /// How long a client waits for a DataNode, and a DataNode for the next; milliseconds. Five
-    /// seconds more for each DataNode behind.
+    /// seconds more for each DataNode behind. 0 is no limit.
     DFS_CLIENT_SOCKET_TIMEOUT: SimDuration {
         name: "dfs.client.socket-timeout",
         deprecated: &["dfs.socket.timeout"],
         unit: Millis,
         read_as: Int,
+        zero: Unlimited,
         stock: &[(HADOOP_3_4, SimDuration::from_secs(60))],
         sweep: (SimDuration::from_secs(3), SimDuration::from_secs(600)),
         mechanism: "hdfs/pipeline",

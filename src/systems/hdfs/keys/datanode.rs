@@ -21,6 +21,7 @@ key_table! {
     DFS_HEARTBEAT_INTERVAL: SimDuration {
         name: "dfs.heartbeat.interval",
         unit: Secs,
+        zero: Refused,
         stock: &[(HADOOP_3_4, s(3))],
         sweep: (s(1), s(30)),
         mechanism: "hdfs/datanodes",
@@ -74,6 +75,7 @@ key_table! {
     DFS_NAMENODE_MAX_FULL_BLOCK_REPORT_LEASES: u64 {
         name: "dfs.namenode.max.full.block.report.leases",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 6)],
         sweep: (1, 100),
         mechanism: "hdfs/block-reports",
@@ -83,6 +85,7 @@ key_table! {
         name: "dfs.namenode.full.block.report.lease.length.ms",
         unit: Millis,
         read_as: Long,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(300_000))],
         sweep: (ms(1_000), ms(3_600_000)),
         mechanism: "hdfs/block-reports",
@@ -100,6 +103,7 @@ key_table! {
     DFS_NAMENODE_REPLICATION_WORK_MULTIPLIER_PER_ITERATION: u64 {
         name: "dfs.namenode.replication.work.multiplier.per.iteration",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 2)],
         sweep: (1, 100),
         mechanism: "hdfs/redundancy",
@@ -125,6 +129,7 @@ key_table! {
         name: "dfs.namenode.redundancy.interval.seconds",
         deprecated: &["dfs.namenode.replication.interval"],
         unit: Secs,
+        zero: Refused,
         stock: &[(HADOOP_3_4, s(3))],
         sweep: (s(1), s(60)),
         mechanism: "hdfs/redundancy",
@@ -154,11 +159,13 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/pipeline",
     }
-    /// How long a DataNode waits for another one that takes nothing from it; milliseconds.
+    /// How long a DataNode waits for another one that takes nothing from it; milliseconds. 0 is no
+    /// limit.
     DFS_DATANODE_SOCKET_WRITE_TIMEOUT: SimDuration {
         name: "dfs.datanode.socket.write.timeout",
         unit: Millis,
         read_as: Int,
+        zero: Unlimited,
         stock: &[(HADOOP_3_4, ms(480_000))],
         sweep: (ms(10_000), ms(960_000)),
         mechanism: "hdfs/redundancy",

@@ -31,11 +31,12 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/fencing",
     }
-    /// Limit of opening an ssh session for fencing; milliseconds.
+    /// Limit of opening an ssh session for fencing; milliseconds. 0 is no limit.
     DFS_HA_FENCING_SSH_CONNECT_TIMEOUT: SimDuration {
         name: "dfs.ha.fencing.ssh.connect-timeout",
         unit: Millis,
         read_as: Int,
+        zero: Unlimited,
         stock: &[(HADOOP_3_4, ms(30_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/fencing",
@@ -73,6 +74,7 @@ key_table! {
         suffix: NameNode,
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(10_000))],
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "hdfs/elector",
@@ -100,6 +102,7 @@ key_table! {
         name: "ha.health-monitor.check-interval.ms",
         unit: Millis,
         read_as: Long,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(1_000))],
         sweep: (ms(100), ms(10_000)),
         mechanism: "hdfs/health-monitor",

@@ -18,6 +18,7 @@ key_table! {
         name: "dfs.qjournal.start-segment.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
@@ -27,6 +28,7 @@ key_table! {
         name: "dfs.qjournal.write-txns.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
@@ -36,6 +38,7 @@ key_table! {
         name: "dfs.qjournal.select-input-streams.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
@@ -45,6 +48,7 @@ key_table! {
         name: "dfs.qjournal.prepare-recovery.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
@@ -54,6 +58,7 @@ key_table! {
         name: "dfs.qjournal.accept-recovery.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
@@ -64,6 +69,7 @@ key_table! {
         name: "dfs.qjournal.finalize-segment.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
@@ -73,6 +79,7 @@ key_table! {
         name: "dfs.qjournal.get-journal-state.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
@@ -82,6 +89,7 @@ key_table! {
         name: "dfs.qjournal.new-epoch.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
@@ -94,20 +102,22 @@ key_table! {
         sweep: (1, 256),
         mechanism: "hdfs/qjm",
     }
-    /// Limit for opening a stream of edits over HTTP; milliseconds.
+    /// Limit for opening a stream of edits over HTTP; milliseconds. 0 is no limit.
     DFS_QJOURNAL_HTTP_OPEN_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.http.open.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Unlimited,
         stock: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/edits-http",
     }
-    /// Limit of silence on a stream of edits over HTTP; milliseconds.
+    /// Limit of silence on a stream of edits over HTTP; milliseconds. 0 is no limit.
     DFS_QJOURNAL_HTTP_READ_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.http.read.timeout.ms",
         unit: Millis,
         read_as: Int,
+        zero: Unlimited,
         stock: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/edits-http",
@@ -149,6 +159,7 @@ key_table! {
         name: "dfs.journalnode.sync.interval",
         unit: Millis,
         read_as: Long,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(10_000), ms(600_000)),
         mechanism: "hdfs/journalnode-syncer",
@@ -178,11 +189,12 @@ key_table! {
         sweep: (1, 64),
         mechanism: "hdfs/journalnode",
     }
-    /// Limit of a transfer of a segment between JournalNodes; milliseconds.
+    /// Limit of a transfer of a segment between JournalNodes; milliseconds. 0 is no limit.
     DFS_EDIT_LOG_TRANSFER_TIMEOUT: SimDuration {
         name: "dfs.edit.log.transfer.timeout",
         unit: Millis,
         read_as: Int,
+        zero: Unlimited,
         stock: &[(HADOOP_3_4, ms(30_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/journalnode-syncer",

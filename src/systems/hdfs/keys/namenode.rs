@@ -134,6 +134,7 @@ key_table! {
     DFS_HA_TAIL_EDITS_MAX_TXNS_PER_LOCK: u64 {
         name: "dfs.ha.tail-edits.max-txns-per-lock",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, LONG_MAX)],
         sweep: (100, LONG_MAX),
         mechanism: "hdfs/edit-log-tailer",
@@ -151,6 +152,7 @@ key_table! {
         name: "dfs.namenode.edit.log.autoroll.check.interval.ms",
         unit: Millis,
         read_as: Int,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(300_000))],
         sweep: (ms(10_000), ms(3_600_000)),
         mechanism: "hdfs/edit-log-roller",
@@ -168,6 +170,7 @@ key_table! {
         name: "dfs.namenode.checkpoint.period",
         deprecated: &["fs.checkpoint.period"],
         unit: Secs,
+        zero: Refused,
         stock: &[(HADOOP_3_4, s(3_600))],
         sweep: (s(60), s(86_400)),
         mechanism: "hdfs/checkpointer",
@@ -184,6 +187,7 @@ key_table! {
     DFS_NAMENODE_CHECKPOINT_CHECK_PERIOD: SimDuration {
         name: "dfs.namenode.checkpoint.check.period",
         unit: Secs,
+        zero: Refused,
         stock: &[(HADOOP_3_4, s(60))],
         sweep: (s(5), s(600)),
         mechanism: "hdfs/checkpointer",
@@ -228,11 +232,12 @@ key_table! {
         sweep: (1, 100_000),
         mechanism: "hdfs/fsimage",
     }
-    /// Limit of silence while an image is copied; milliseconds.
+    /// Limit of silence while an image is copied; milliseconds. 0 is no limit.
     DFS_IMAGE_TRANSFER_TIMEOUT: SimDuration {
         name: "dfs.image.transfer.timeout",
         unit: Millis,
         read_as: Int,
+        zero: Unlimited,
         stock: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(1_000), ms(600_000)),
         mechanism: "hdfs/image-transfer",
@@ -276,6 +281,7 @@ key_table! {
         name: "dfs.namenode.replication.min",
         deprecated: &["dfs.replication.min"],
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 1)],
         sweep: (1, 3),
         mechanism: "hdfs/safe-mode",
@@ -335,6 +341,7 @@ key_table! {
         name: "dfs.namenode.resource.check.interval",
         unit: Millis,
         read_as: Long,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(5_000))],
         sweep: (ms(500), ms(60_000)),
         mechanism: "hdfs/resource-monitor",
