@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
+use crate::engine::time::SimTime;
 use crate::history::{ContentHash, Fact, Position, ResourceName, kind};
 use crate::oracle::{Checker, Findings, Property};
 
@@ -24,8 +25,24 @@ const POSITIONS_MAX: usize = 4_096;
 #[derive(Clone, Copy, Debug)]
 struct Seen {
     content: ContentHash,
+    stored: bool,
     by: ProcessId,
+    at: SimTime,
     event: EventId,
+}
+
+impl Seen {
+    /// How this contradicts what was seen earlier; a server may contradict itself.
+    fn claim(&self, earlier: &Seen, findings: &Findings) -> String {
+        let than = match (earlier.by == self.by, earlier.at == self.at, earlier.stored) {
+            (false, ..) => findings.process(earlier.by).to_string(),
+            (true, true, false) if self.stored => "it holds in memory".to_string(),
+            (true, _, false) => format!("it held at that position at {} s", earlier.at),
+            (true, _, true) => format!("it had stored for that position at {} s", earlier.at),
+        };
+        let what = if self.stored { "has stored" } else { "holds" };
+        format!("{} {what} another state than {than}", findings.process(self.by))
+    }
 }
 
 /// States by resource and position.
@@ -46,12 +63,10 @@ impl Checker for Converges {
         }
         let Fact::State { resource, position, content, stored } = *fact else { return };
         let states = self.seen.entry(resource).or_default();
-        let new = Seen { content, by: entry.by, event: entry.event };
+        let new = Seen { content, stored, by: entry.by, at: entry.at, event: entry.event };
         let there = *states.entry(position).or_insert(new);
         if there.content != content {
-            let (who, other) = (findings.process(entry.by), findings.process(there.by));
-            let what = if stored { "has stored" } else { "holds" };
-            let claim = format!("at {} {who} {what} another state than {other}", position.0);
+            let claim = format!("at {} {}", position.0, new.claim(&there, findings));
             findings.against(&PROPERTY, entry, there.event, claim);
         }
         if POSITIONS_MAX < states.len() {
@@ -63,6 +78,7 @@ impl Checker for Converges {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::engine::time::SimDuration;
     use crate::oracle::judge;
 
     fn state(by: u32, position: u64, content: u64, stored: bool) -> (ProcessId, Fact) {
@@ -77,5 +93,33 @@ mod tests {
         let differ = [state(1, 9, 7, false), state(1, 9, 6, true)];
         let (found, _) = judge(Converges::default(), &differ);
         assert_eq!(found[0].evidence, [EventId(1), EventId(2)]);
+    }
+
+    #[test]
+    fn a_server_that_contradicts_itself_is_told_from_two_that_differ() {
+        let mut findings = Findings::default();
+        findings.names.processes = ["zk1", "zk3"].map(String::from).into();
+        let seen = |by, second, stored| Seen {
+            content: ContentHash(0),
+            stored,
+            by: ProcessId(by),
+            at: SimTime::START + SimDuration::from_secs(second),
+            event: EventId(1),
+        };
+        let claim = |new: Seen, earlier| new.claim(&earlier, &findings);
+        let (holds, has_stored) = (seen(1, 9, false), seen(1, 9, true));
+        assert_eq!(claim(holds, seen(0, 2, false)), "zk3 holds another state than zk1");
+        assert_eq!(
+            claim(holds, seen(1, 2, false)),
+            "zk3 holds another state than it held at that position at 2 s"
+        );
+        assert_eq!(
+            claim(holds, seen(1, 2, true)),
+            "zk3 holds another state than it had stored for that position at 2 s"
+        );
+        assert_eq!(
+            claim(has_stored, holds),
+            "zk3 has stored another state than it holds in memory"
+        );
     }
 }
