@@ -4,7 +4,6 @@
 //! Never here: trajectories and effects (`campaign::screen`).
 //! Modelled on: Morris 1991.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -18,7 +17,7 @@ use crate::campaign::summary::Summary;
 use crate::campaign::sweep::{Axis, between};
 use crate::report::compare_page::Screened;
 use crate::runner::{Session, Watch};
-use crate::scenario::model::{Disaster, Written};
+use crate::scenario::model::{Disaster, Settings, Written};
 use crate::scenario::{Document, Scenario, Vocabulary, load};
 use crate::systems::Registry;
 
@@ -39,9 +38,9 @@ pub(super) fn knobs(
         let loaded = load(file, &[], &Disk, words);
         let loaded = loaded.map_err(|wrong| Failure::BadInput(wrong.to_string()))?;
         // What is set for a role or process overrules a value of all, so that it is turned there.
-        let overrides = match &loaded.document {
-            Document::Scenario(design) => design.settings.overrides.clone(),
-            Document::Disaster(_) => BTreeMap::new(),
+        let Settings { families, overrides, .. } = match loaded.document {
+            Document::Scenario(design) => design.settings,
+            Document::Disaster(_) => Settings::default(),
         };
         for said in loaded.said {
             let keys = registry.sections().flat_map(|one| one.keys.iter().map(move |k| (one, k)));
@@ -54,7 +53,7 @@ pub(super) fn knobs(
             let is_here = |written: &Written| written.keys.get(&said.key) == Some(&said.value);
             let own = overrides.iter().filter(|(_, written)| is_here(written));
             let mut places: Vec<String> = own.map(|(who, _)| format!("override.{who}")).collect();
-            if places.is_empty() {
+            if places.is_empty() || families.values().any(is_here) {
                 places.push(format!("config.{}", last.unwrap_or(section).name));
             }
             for path in places.iter().map(|place| format!("{place}.{}", key.name())) {
