@@ -4,7 +4,7 @@
 //! Never here: a price (`scenario::prices`); what a design is worth (`choice`).
 //! Modelled on: total cost of ownership, without taxes and discounts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::scenario::model::{Placed, Topology};
 use crate::scenario::prices::{Prices, Server};
@@ -46,6 +46,10 @@ pub fn bill(topology: &Topology, prices: &Prices) -> Bill {
     let copies = clusters.len() as u64 * u64::from(data.replicas);
     let stored = copies * u64::from(data.stored_tb);
     let storage = stored.div_ceil(u64::from(prices.storage_server.holds_tb.max(1)));
+    // Nothing says how much Kudu holds, so that its hosts count as they stand.
+    let hosts = |server| of(server).map(|process| process.host).collect::<BTreeSet<_>>();
+    let tablet_servers =
+        (&hosts(&prices.tablet_server) - &hosts(&prices.storage_server)).len() as u64;
     let mut masters: BTreeMap<usize, BTreeMap<&str, u64>> = BTreeMap::new();
     for process in of(&prices.master_server) {
         *masters.entry(site(process)).or_default().entry(&process.role).or_default() += 1;
@@ -54,6 +58,7 @@ pub fn bill(topology: &Topology, prices: &Prices) -> Bill {
     let master_servers: u64 = masters.values().map(masters_in).sum();
 
     let mut holding: Vec<usize> = clusters.into_values().flatten().collect();
+    holding.extend(of(&prices.tablet_server).map(site));
     holding.sort_unstable();
     holding.dedup();
     let witnesses = masters.keys().filter(|site| !holding.contains(site)).count() as u64;
@@ -70,6 +75,7 @@ pub fn bill(topology: &Topology, prices: &Prices) -> Bill {
 
     let of_servers = |price: fn(&Server) -> u32| {
         storage * u64::from(price(&prices.storage_server))
+            + tablet_servers * u64::from(price(&prices.tablet_server))
             + master_servers * u64::from(price(&prices.master_server))
     };
     let energy = &prices.energy;
@@ -79,7 +85,7 @@ pub fn bill(topology: &Topology, prices: &Prices) -> Bill {
     Bill {
         data_centres,
         witnesses,
-        servers: storage + master_servers,
+        servers: storage + tablet_servers + master_servers,
         copies,
         a_year: of_servers(|server| server.a_year)
             + data_centres * u64::from(place.data_centre)

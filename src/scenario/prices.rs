@@ -19,6 +19,9 @@ pub struct Prices {
     pub data: Data,
     /// Servers with data.
     pub storage_server: Server,
+    /// Servers with data that are counted, not sized; none in a file that does not name them.
+    #[serde(default)]
+    pub tablet_server: Server,
     /// Servers without.
     pub master_server: Server,
     /// Places and lines between them.
@@ -40,7 +43,7 @@ pub struct Data {
 }
 
 /// One kind of server, a year.
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Server {
     /// Whose processes stand there.

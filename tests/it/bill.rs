@@ -18,8 +18,8 @@ impl FileReader for Text {
     }
 }
 
-/// One cluster over so many places of one city, and a witness elsewhere.
-fn topology(places: usize) -> Topology {
+/// One cluster over so many places of one city, and a witness elsewhere; `more` roles.
+fn topology(places: usize, more: &str) -> Topology {
     let racks: Vec<_> = (0..places).map(|nth| format!("\"rack:r{nth}\"")).collect();
     let sites = (0..places).map(|nth| {
         format!("[[topology.site]]\nname=\"s{nth}\"\nregion=\"a\"\nracks=[\"r{nth}\"]\n")
@@ -28,7 +28,7 @@ fn topology(places: usize) -> Topology {
         "{}[[topology.site]]\nname=\"w\"\nregion=\"b\"\n[topology.roles]\n\
          namenode={{count=2,on=\"rack:r0\",group=\"a\"}}\n\
          datanode={{count={places},on=[{}],group=\"a\"}}\n\
-         journalnode={{count=3,on=\"rack:r0\"}}\nzookeeper={{count=1,on=\"site:w\"}}\n",
+         journalnode={{count=3,on=\"rack:r0\"}}\nzookeeper={{count=1,on=\"site:w\"}}\n{more}",
         sites.collect::<String>(),
         racks.join(","),
     );
@@ -43,15 +43,39 @@ fn topology(places: usize) -> Topology {
 #[test]
 fn a_bill_is_the_sum_of_what_is_built() {
     let prices = Prices::read(PRICES).expect("ours");
-    let one = bill(&topology(1), &prices);
+    let one = bill(&topology(1, ""), &prices);
     // 3,000 TB by 120 TB; three masters where the journals are, one at the witness.
     assert_eq!((one.data_centres, one.witnesses, one.copies, one.servers), (1, 1, 3, 25 + 4));
     let kwh = (25 * 450 + 4 * 250) * 8_766 / 1_000 * 156 / 100;
     let servers = 25 * 5_000 + 4 * 2_500;
     assert_eq!(one.a_year, servers + 150_000 + 10_000 + kwh * 150 / 1_000);
     // The same data in another place of the city: a room and a line, no server more.
-    let two = bill(&topology(2), &prices);
+    let two = bill(&topology(2, ""), &prices);
     assert_eq!((two.servers, two.a_year - one.a_year), (one.servers, 150_000 + 60_000));
+}
+
+#[test]
+fn kudus_hosts_are_servers() {
+    let prices = Prices::read(PRICES).expect("ours");
+    let with = |role: &str, count: u32, on: &str| {
+        bill(&topology(1, &format!("{role}={{count={count},on='{on}'}}")), &prices)
+    };
+    let (without, four) = (bill(&topology(1, ""), &prices), with("kudu-tserver", 4, "rack:r0"));
+    assert_eq!(four.servers, without.servers + 4);
+    let kwh = (29 * 450 + 4 * 250) * 8_766 / 1_000 * 156 / 100;
+    assert_eq!(four.a_year, 29 * 5_000 + 4 * 2_500 + 150_000 + 10_000 + kwh * 150 / 1_000);
+    // Masters share the three servers of the journals.
+    assert_eq!(with("kudu-master", 3, "rack:r0"), without);
+    assert_eq!(with("kudu-master", 5, "rack:r0").servers, without.servers + 2);
+    // A place with tablets is no witness.
+    let far = with("kudu-tserver", 1, "site:w");
+    assert_eq!((far.data_centres, far.witnesses), (2, 0));
+    // A DataNode's host is paid for.
+    let mut shared = topology(1, "kudu-tserver=1");
+    let datanode = shared.processes.iter().find(|one| one.role == "datanode").expect("one").host;
+    let tservers = shared.processes.iter_mut().filter(|one| one.role == "kudu-tserver");
+    tservers.for_each(|one| one.host = datanode);
+    assert_eq!(bill(&shared, &prices), without);
 }
 
 #[test]
