@@ -65,6 +65,17 @@ enum Purpose {
     Audit(OpId),
 }
 
+/// How far the audit is. Each look is for what the one before did not find.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Look {
+    First,
+    Second,
+    /// A deposed NameNode answers reads until it tries a write: this call is one.
+    Barrier(CallId),
+    /// What is absent now is lost.
+    Last,
+}
+
 /// A client process.
 #[derive(Clone)]
 pub struct FileClient {
@@ -92,13 +103,19 @@ pub struct FileClient {
     led: Option<Led>,
     /// None: one site is enough.
     dual: Option<DualIngest>,
-    /// What the audit has not found at first; none: it has looked twice.
-    doubted: Option<Vec<OpId>>,
+    look: Look,
+    /// What this look has not found.
+    doubted: Vec<OpId>,
     audited: [u64; 2],
 }
 
 const fn path_of(op: OpId) -> FilePath {
     FilePath { directory: op.0 >> COUNT_BITS, name: op.0 & ((1 << COUNT_BITS) - 1) }
+}
+
+/// A number that no operation has, and no other start of this process.
+fn spare_op(nth: u32, ctx: &Ctx<'_>) -> OpId {
+    OpId(u64::from(ctx.me().0) << COUNT_BITS | u64::from(u32::MAX - (ctx.starts() << 16 | nth)))
 }
 
 impl FileClient {
@@ -126,7 +143,8 @@ impl FileClient {
             prepared: Vec::new(),
             preparations: 0,
             acknowledged: VecDeque::new(),
-            doubted: Some(Vec::new()),
+            look: Look::First,
+            doubted: Vec::new(),
             audited: [0; 2],
         }
     }
@@ -161,10 +179,8 @@ impl FileClient {
 
     fn prepare(&mut self, ctx: &mut Ctx<'_>) {
         if !self.writes && self.prepared.len() < FILES_TO_READ {
-            // No operation has such a number, and none is used twice.
-            let nth = ctx.starts() << 16 | self.preparations;
+            let op = spare_op(self.preparations, ctx);
             self.preparations += 1;
-            let op = OpId(u64::from(ctx.me().0) << COUNT_BITS | u64::from(u32::MAX - nth));
             self.write(self.threads, (op, Purpose::Prepare(op)), ctx);
         }
     }
@@ -229,10 +245,11 @@ impl FileClient {
             }
             Purpose::Audit(op) => {
                 let present = found == Found::Content;
-                match &mut self.doubted {
-                    Some(doubted) if !present => doubted.push(op),
-                    Some(_) | None if found == Found::Unknown => {}
-                    Some(_) | None => {
+                match found {
+                    Found::Unknown if self.look == Look::First => self.doubted.push(op),
+                    Found::Unknown => {}
+                    Found::Absent if self.look != Look::Last => self.doubted.push(op),
+                    Found::Absent | Found::Content => {
                         self.audited[usize::from(present)] += 1;
                         ctx.note(Fact::Audited { service: self.service, op, present });
                     }
@@ -250,13 +267,18 @@ impl FileClient {
         if self.streams[self.threads + 1..].iter().any(Option::is_some) {
             return;
         }
-        self.acknowledged = self.doubted.take().unwrap_or_default().into();
+        self.acknowledged = std::mem::take(&mut self.doubted).into();
         if self.acknowledged.is_empty() {
             let [absent, present] = self.audited;
             let fields = [absent + present, absent, 0, 0];
             ctx.note(Fact::Noted { name: AUDIT_ENDED, fields });
-        } else {
+        } else if self.look == Look::First {
+            self.look = Look::Second;
             ctx.arm(LOOK_AGAIN_AFTER, Tag::new(LOOK_AGAIN));
+        } else {
+            let op = spare_op(0, ctx); // who writes prepares nothing
+            let (path, content) = (path_of(op), Operations::content_of(op));
+            self.look = Look::Barrier(self.hdfs.call(ClientRequest::Mkdirs { path, content }, ctx));
         }
     }
 
@@ -376,6 +398,11 @@ impl Process for FileClient {
                     if let (Some(op), Ok(ClientResponse::Done(present))) = (removed, result) {
                         ctx.note(Fact::Audited { service: self.service, op, present });
                     }
+                }
+                // Even if it failed: an active NameNode in safe mode is believed.
+                Ended::Call(call, _) if self.look == Look::Barrier(call) => {
+                    self.look = Look::Last;
+                    self.begin_audit(ctx);
                 }
                 Ended::Call(call, result) => {
                     if let Some(restore) = &mut self.restore {
