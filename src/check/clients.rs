@@ -7,7 +7,7 @@
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
 use super::drill::{Drill, Load, Shows, fault, hadoop, seconds};
-use super::failover::outlives_a_host;
+use super::failover::{outlives_a_host, works};
 use super::finding::{Finding, Rule, Severity};
 use super::names::nameservices;
 use crate::engine::time::SimDuration;
@@ -19,6 +19,8 @@ const CONFIGURED: &str =
     "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider";
 const ATTEMPTS: &str = "dfs.client.failover.max.attempts";
 const DEFAULT_FS: &str = "fs.defaultFS";
+/// What a host in it comes to in a scenario.
+const ONLY: &str = "hadr.client.namenode";
 
 const NO_PROVIDER: Rule = Rule {
     id: "clients/no-proxy-provider",
@@ -34,7 +36,7 @@ const ONE_NAMENODE: Rule = Rule {
     title: "clients are told of one NameNode only",
     because: "a path without a nameservice goes to fs.defaultFS; a host there is one NameNode, \
               whichever is active",
-    shown: false,
+    shown: true,
 };
 const IMPATIENT: Rule = Rule {
     id: "clients/impatient",
@@ -107,13 +109,22 @@ fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Fin
         return None;
     }
     let name = service.name.unwrap_or_default();
-    Some(Finding::about(&ONE_NAMENODE, Some(said)).says(
+    let finding = Finding::about(&ONE_NAMENODE, Some(said)).says(
         format!(
             "While {} is not active, every path without \"hdfs://{name}\" before it fails.",
             namenode.name
         ),
         format!("{DEFAULT_FS} = hdfs://{name}"),
-    ))
+    );
+    // Where nobody takes over, clients of the nameservice fare no better.
+    if !works(design, service) {
+        return Some(finding);
+    }
+    let killed = [fault("kill", &namenode.name, "10s", "60s")];
+    let injury = format!("{} is killed, and is back as a standby a minute later", namenode.name);
+    let drill = Drill::new(&injury, Load::Writers(service.name), &killed, Shows::Outage);
+    let drill = drill.set(hadoop(ONLY, &namenode.name));
+    Some(finding.shown_by(drill.advice(vec![hadoop(ONLY, "")])))
 }
 
 /// How long a client goes on that meets a silent host at every other attempt, as one does whose

@@ -7,8 +7,9 @@
 
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
-use super::drill::{Drill, Load, Shows, fault, hadoop};
+use super::drill::{Drill, Load, Shows, fault, hadoop, zookeeper};
 use super::finding::{Finding, Rule, Severity};
+use super::voters;
 use crate::scenario::Said;
 
 const NO_SYNC: Rule = Rule {
@@ -24,7 +25,7 @@ const TRUST_EMPTY: Rule = Rule {
     title: "a ZooKeeper server that lost its snapshots is believed",
     because: "the switch is for one upgrade; left on, a server with a log and no snapshot starts \
               and votes (C09)",
-    shown: false,
+    shown: true,
 };
 const TEMPORARY: Rule = Rule {
     id: "disks/temporary-directory",
@@ -68,6 +69,7 @@ pub(super) const FAMILY: Family = Family {
 const JOURNALS: &str = "dfs.journalnode.edits.dir";
 const IMAGES: &str = "dfs.namenode.name.dir";
 const RETAINED: &str = "dfs.namenode.num.extra.edits.retained";
+const TRUST: &str = "snapshot.trust.empty";
 /// Stock is a million.
 const RETAINED_LEAST: u64 = 10_000;
 
@@ -98,18 +100,37 @@ fn no_sync(design: &Design<'_>) -> Option<Finding> {
          breadcrumbs, whatever else you keep there.",
         "forceSync = yes, and a disk of its own for dataLogDir",
     );
-    Some(finding.shown_by(drill.advice(vec!["config.zookeeper.forceSync=\"yes\"".to_string()])))
+    Some(finding.shown_by(drill.advice(vec![zookeeper("forceSync", "yes")])))
 }
 
 fn trust_empty(design: &Design<'_>) -> Option<Finding> {
     let is_on = |said: &&Said| said.counts && said.value.eq_ignore_ascii_case("true");
     let mut said = design.said.iter().filter(is_on);
-    let said = said.find(|said| said.name.ends_with("snapshot.trust.empty"))?;
-    Some(Finding::about(&TRUST_EMPTY, Some(said)).says(
+    let said = said.find(|said| said.name.ends_with(TRUST))?;
+    let finding = Finding::about(&TRUST_EMPTY, Some(said)).says(
         "A server whose snapshots were lost comes back with a part of the data and votes with it; \
          with a second one lost, that part wins.",
         format!("{} = false, once every server has written a snapshot", said.name),
-    ))
+    );
+    Some(Finding { drill: snapshots_lost(design), ..finding })
+}
+
+/// Nothing is purged here: a log lacks its beginning because its server was once sent a state.
+fn snapshots_lost(design: &Design<'_>) -> Option<Drill> {
+    let [(None, servers)] = &design.groups("zookeeper")[..] else { return None };
+    // The others must go on without it.
+    let server = servers.get(2).filter(|_| voters::groups(design).is_empty())?;
+    if design.reads(server, TRUST).text != "true" {
+        return None;
+    }
+    let name = &server.name;
+    let snapshots = format!(
+        "{{kind=\"disk-wipe\",target=\"{name}\",files=\"snapshot\",at=\"60s\",for=\"10s\"}}"
+    );
+    let faults = [fault("disk-wipe", name, "10s", "10s"), snapshots];
+    let injury = format!("{name} gets a new disk, catches up, and later loses its snapshots");
+    let drill = Drill::new(&injury, Load::Ensemble, &faults, Shows::Diverged);
+    Some(drill.advice(vec![zookeeper(TRUST, "false")]))
 }
 
 fn below_tmp(path: &str) -> bool {

@@ -20,6 +20,8 @@ pub struct Drill {
     pub sets: Vec<String>,
     /// What carries the advice out; `None`: no scenario can express it.
     pub advice: Option<Vec<String>>,
+    /// What the design is said to amount to, for [`Shows::NoEffect`]: one value to set.
+    pub control: Option<String>,
     /// The consequence.
     pub shows: Shows,
     /// The service that is looked at.
@@ -59,6 +61,14 @@ pub enum Shows {
     Lost,
     /// The next active has so many edits to read before it serves.
     Behind(u64),
+    /// Two NameNodes are active at once.
+    TwoActives,
+    /// Servers of an ensemble hold different data after the same transaction.
+    Diverged,
+    /// A director keeps a dead server in its table for so long.
+    DeadKept(SimDuration),
+    /// A line does nothing: the run is that of the control, event for event.
+    NoEffect,
 }
 
 /// What a drill showed.
@@ -135,6 +145,11 @@ pub(super) fn quoted(text: &str) -> String {
 /// `config.hdfs.KEY=value`.
 pub(super) fn hadoop(key: &str, value: &str) -> String {
     format!("config.hdfs.{key}={}", quoted(value))
+}
+
+/// `config.zookeeper.KEY=value`.
+pub(super) fn zookeeper(key: &str, value: &str) -> String {
+    format!("config.zookeeper.{key}={}", quoted(value))
 }
 
 /// Who calls while the faults strike.
@@ -214,7 +229,15 @@ impl Drill {
             "objectives=[]".to_string(),
             "run={warm_up=\"60s\",horizon=\"5m\",jitter=\"0s\"}".to_string(),
         ];
-        Drill { injury: injury.to_string(), sets, advice: None, shows, service, of: load.of() }
+        Drill {
+            injury: injury.to_string(),
+            sets,
+            advice: None,
+            control: None,
+            shows,
+            service,
+            of: load.of(),
+        }
     }
 
     /// With a value more.
@@ -228,15 +251,26 @@ impl Drill {
         Drill { advice: Some(sets), ..self }
     }
 
+    /// What of its advice other drills may add to theirs. A line that is merely heard may make
+    /// things worse.
+    pub(super) fn changes(&self) -> impl Iterator<Item = &String> {
+        let advice = self.advice.iter().flatten().filter(|_| self.control.is_none());
+        // What one drill does to its faults is no change of the design.
+        advice.filter(|set| !set.starts_with(FAULTS))
+    }
+
     /// Runs it as the design is, then with the advice carried out; if that is not enough, with
     /// the advice of all `other` findings too.
     ///
     /// # Errors
     /// What the runs refuse.
     pub(super) fn prove(&self, other: &[String], run: Run<'_>) -> Result<Proof, String> {
+        let control = self.control.as_ref();
+        let control = control.map(|set| run(&[&self.sets[..], std::slice::from_ref(set)].concat()));
+        let control = control.transpose()?.map(|record| record.digest);
         let tell = |sets: Vec<String>| {
             let record = run(&sets)?;
-            let (seen, what) = self.look(&record);
+            let (seen, what) = self.look(&record, control);
             Ok::<Told, String>(Told { seen, what, sets })
         };
         let as_written = tell(self.sets.clone())?;
@@ -244,15 +278,16 @@ impl Drill {
             return Ok(Proof { as_written, with_advice: None, with_all: None });
         };
         let with_advice = tell([&self.sets[..], advice].concat())?;
-        let with_all = match with_advice.seen && !other.is_empty() {
+        // Any change at all would differ from a control.
+        let with_all = match with_advice.seen && !other.is_empty() && control.is_none() {
             true => Some(tell([&self.sets[..], other, advice].concat())?),
             false => None,
         };
         Ok(Proof { as_written, with_advice: Some(with_advice), with_all })
     }
 
-    /// Whether a record shows the consequence, and what it shows.
-    fn look(&self, record: &Record) -> (bool, String) {
+    /// Whether a record shows the consequence, and what it shows; `control` is that run's digest.
+    fn look(&self, record: &Record, control: Option<u64>) -> (bool, String) {
         let found = record.services.iter().find(|one| one.name == self.service);
         match self.shows {
             Shows::Outage => outage(found),
@@ -306,15 +341,10 @@ impl Drill {
                 let (one, many) = ("write is acknowledged", "writes are acknowledged");
                 (0 < writes, counted(writes, one, many) + " by two NameNodes at once, and lost")
             }
-            Shows::TwoPrimaries => {
-                let both = record.split_brain.iter().map(|one| one.found.dual_belief);
-                let longest = both.max().unwrap_or_default();
-                let what = match longest.is_zero() {
-                    true => "one server at a time accepts writes".to_string(),
-                    false => format!("two servers accept writes for {} s", seconds(longest)),
-                };
-                (!longest.is_zero(), what)
-            }
+            Shows::TwoPrimaries => dual_belief(
+                record,
+                ("one server at a time accepts writes", "two servers accept writes"),
+            ),
             Shows::Forgotten => {
                 let promises = ["log/committed-survives", "audit/acked-writes-survive"];
                 let forgot = |property: &str| promises.contains(&property);
@@ -331,6 +361,17 @@ impl Drill {
                 let edits = edits_lacked(record);
                 (least <= edits, format!("the next active has {edits} edits to read first"))
             }
+            Shows::TwoActives => dual_belief(
+                record,
+                ("one NameNode at a time is active", "two NameNodes are active"),
+            ),
+            Shows::Diverged => {
+                let seen = record.violations.iter().any(|one| one.property == "state/converges");
+                let who = if seen { "a server" } else { "no server" };
+                (seen, format!("{who} takes part with other data than the rest"))
+            }
+            Shows::DeadKept(least) => dead_kept(record, least),
+            Shows::NoEffect => no_effect(control == Some(record.digest), found),
         }
     }
 }
@@ -348,6 +389,32 @@ fn outage(service: Option<&ServiceRecord>) -> (bool, String) {
             (false, format!("service is back after {} s", seconds(gap)))
         }
     }
+}
+
+/// Whether two at once held themselves entitled; the words for one, and for two.
+fn dual_belief(record: &Record, (one, two): (&str, &str)) -> (bool, String) {
+    let both = record.split_brain.iter().map(|one| one.found.dual_belief);
+    match both.max().filter(|longest| !longest.is_zero()) {
+        None => (false, one.to_string()),
+        Some(longest) => (true, format!("{two} for {} s", seconds(longest))),
+    }
+}
+
+/// The server dies when it is first taken back; the last director takes it out again.
+fn dead_kept(record: &Record, least: SimDuration) -> (bool, String) {
+    let at = |name: &'static str| record.moments.iter().filter(move |one| one.name == name);
+    match (at("lvs/up").next(), at("lvs/down").next_back()) {
+        (Some(up), Some(down)) if up.at <= down.at => {
+            let span = down.at.since(up.at);
+            (least <= span, format!("it stays in the director's table for {} s", seconds(span)))
+        }
+        _ => (false, "nothing was measured".to_string()),
+    }
+}
+
+fn no_effect(is_same: bool, service: Option<&ServiceRecord>) -> (bool, String) {
+    let run = if is_same { "the very run of the value that counts" } else { "another run" };
+    (is_same, format!("{run}; {}", outage(service).1))
 }
 
 /// As the timeline tells of the promotion that lacked most: other nameservices have theirs.

@@ -127,13 +127,21 @@ pub(super) fn lacks_method(design: &Design<'_>, service: &Nameservice<'_>) -> bo
     each(design, service).iter().any(|fencing| fencing.methods.is_empty())
 }
 
-/// Whether a dead active on a host that answers can be fenced.
-pub(super) fn succeeds(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
+/// Whether the controllers find methods that they can read, and so start.
+pub(super) fn is_read(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
     each(design, service).iter().all(|fencing| {
         let is_read = |method: &Method| !matches!(method, Method::Unreadable(_));
-        let kills = |method: &Method| *method != Method::Ssh || !lacks_key(&fencing.keys);
-        fencing.methods.iter().all(is_read) && fencing.methods.iter().any(kills)
+        !fencing.methods.is_empty() && fencing.methods.iter().all(is_read)
     })
+}
+
+/// Whether a dead active on a host that answers can be fenced.
+pub(super) fn succeeds(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
+    is_read(design, service)
+        && each(design, service).iter().all(|fencing| {
+            let kills = |method: &Method| *method != Method::Ssh || !lacks_key(&fencing.keys);
+            fencing.methods.iter().any(kills)
+        })
 }
 
 /// No private key, or the public half of one.

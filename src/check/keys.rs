@@ -5,11 +5,16 @@
 //! Modelled on: Hadoop `Configuration`, which ignores what it does not know.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use super::Family;
-use super::design::{Design, Origin};
+use super::design::{Design, Nameservice, Origin};
+use super::drill::{Drill, Load, Shows, fault, hadoop};
+use super::failover::outlives_a_host;
 use super::finding::{Finding, Rule, Severity};
 use super::names::SUFFIXED;
+use super::timeouts::{SESSION, granted};
+use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 use crate::scenario::complaint::distance;
 
@@ -19,7 +24,7 @@ const MISSPELT: Rule = Rule {
     title: "a key that is almost one",
     because: "Hadoop and ZooKeeper read the keys that they know, in upper and lower case as \
               written, and say nothing of others",
-    shown: false,
+    shown: true,
 };
 pub(super) const NO_NUMBER: Rule = Rule {
     id: "keys/not-a-number",
@@ -41,7 +46,7 @@ const OVERRULED: Rule = Rule {
     severity: Severity::Note,
     title: "a value that another one overrules",
     because: "of two equal keys the later counts, unless the first is final",
-    shown: false,
+    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -68,6 +73,14 @@ const UNKNOWN_MAX: usize = 1_000;
 /// What Hadoop's own daemons and clients read begins so; other words are other people's.
 const PREFIXES: &[&str] = &["dfs.", "ha.", "ipc.", "fs.", "hadoop.", "net.", "io."];
 
+/// Timers that run out in every failover of a lost host, and the values that all differ in one.
+const FELT: &[(&str, RangeInclusive<u64>)] = &[
+    (SESSION, 2_000..=120_000),
+    ("ha.health-monitor.check-interval.ms", 100..=60_000),
+    ("ipc.client.connect.timeout", 1_000..=60_000),
+    ("dfs.ha.tail-edits.period", 1..=60),
+];
+
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let hadoop = known(include_str!("hadoop-keys.txt"));
     let zookeeper = known(include_str!("zookeeper-keys.txt"));
@@ -77,11 +90,17 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let counted = design.said.iter().filter(|said| said.counts);
     let winners: BTreeMap<&str, &Said> = counted.map(|said| (said.key.as_str(), said)).collect();
     let mut found = if design.origin == Origin::Scenario { Vec::new() } else { unread(design) };
+    let services = design.nameservices();
+    let service = services.iter().find(|service| outlives_a_host(design, service));
     let mut unknown = 0;
     for said in design.said {
         let name = said.name.as_str();
         if !said.counts {
-            found.extend(winners.get(said.key.as_str()).map(|winner| overruled(said, winner)));
+            let winner = winners.get(said.key.as_str());
+            found.extend(winner.map(|winner| Finding {
+                drill: service.and_then(|of| unheard(design, of, (&said.key, said), Some(winner))),
+                ..overruled(said, winner)
+            }));
         } else if UNKNOWN_MAX <= unknown {
             break;
         } else if PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
@@ -93,7 +112,10 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
                 Some(None) => {}
                 None => {
                     unknown += 1;
-                    found.extend(near(&hadoop, name).map(|near| misspelt(said, &near)));
+                    found.extend(near(&hadoop, name).map(|near| Finding {
+                        drill: service.and_then(|of| unheard(design, of, (&near, said), None)),
+                        ..misspelt(said, &near)
+                    }));
                 }
             }
         } else if !name.contains('.') && design.words.role(name).is_none() {
@@ -174,6 +196,35 @@ fn overruled(said: &Said, winner: &Said) -> Finding {
         format!("It stands again at {}:{}, and \"{value}\" counts.", at.file, at.line),
         "one of the two lines",
     )
+}
+
+/// A line that was meant for `key` changes nothing in a failover, and would if it were heard.
+/// What counts is the value of `winner`, or else the stock one.
+fn unheard(
+    design: &Design<'_>,
+    service: &Nameservice<'_>,
+    (key, said): (&str, &Said),
+    winner: Option<&Said>,
+) -> Option<Drill> {
+    let (_, felt) = FELT.iter().find(|row| row.0 == key)?;
+    let reads = design.reads(service.namenodes[0], key);
+    if reads.name != key || (winner.is_none() && !reads.stock) {
+        return None;
+    }
+    let counts = winner.map_or(&reads.text, |winner| &winner.value);
+    let number = |text: &str| text.parse().ok().filter(|number| felt.contains(number));
+    let (one, other) = (number(counts)?, number(&said.value)?);
+    // Servers may grant one session for both.
+    let (least, most) = granted(design)?;
+    let given = |ms| SimDuration::from_millis(ms).max(least).min(most);
+    if one == other || (key == SESSION && given(one) == given(other)) {
+        return None;
+    }
+    let lost = [fault("power-loss", "active-namenode", "10s", "never")];
+    let injury = "the active NameNode's host loses power";
+    let drill = Drill::new(injury, Load::Writers(service.name), &lost, Shows::NoEffect);
+    let drill = Drill { control: Some(hadoop(key, counts)), ..drill };
+    Some(drill.advice(vec![hadoop(key, &said.value)]))
 }
 
 #[cfg(test)]

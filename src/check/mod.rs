@@ -119,10 +119,8 @@ impl Checked {
     pub fn prove(&self, finding: usize, run: Run<'_>) -> Result<Option<Proof>, String> {
         let Some(drill) = &self.findings[finding].drill else { return Ok(None) };
         let others = self.findings.iter().enumerate().filter(|(at, _)| *at != finding);
-        let advice = others.filter_map(|(_, other)| other.drill.as_ref()?.advice.as_ref());
-        // What one drill does to its faults is no change of the design.
-        let changes = advice.flatten().filter(|set| !set.starts_with(drill::FAULTS));
-        let changes: Vec<String> = changes.cloned().collect();
+        let others = others.filter_map(|(_, other)| other.drill.as_ref());
+        let changes: Vec<String> = others.flat_map(Drill::changes).cloned().collect();
         drill.prove(&changes, run).map(Some)
     }
 }

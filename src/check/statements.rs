@@ -115,7 +115,7 @@ const RARE_CHECKS: Rule = Rule {
     title: "a dead Metastore gets clients for a minute",
     because: "keepalived looks at a real server every delay_loop, by stock 60 s, and LVS retries \
               nothing: until then clients are led there, and wlc prefers whoever has fewest",
-    shown: false,
+    shown: true,
 };
 const DROPPED: Rule = Rule {
     id: "statements/dropped-without-a-word",
@@ -441,14 +441,15 @@ fn directors(design: &Design<'_>) -> Vec<Finding> {
     let mut found = Vec::new();
     let looks = design.reads(director, "delay_loop");
     if let Some(span) = looks.span.filter(|span| DELAY_LOOP_MAX < *span) {
-        found.push(Finding::about(&RARE_CHECKS, design.written(&looks)).says(
+        let finding = Finding::about(&RARE_CHECKS, design.written(&looks)).says(
             format!(
-                "When a Metastore dies, clients are refused or wait for {} s and more, although \
-                 another one would serve them.",
+                "When a Metastore dies, it may get clients for {} s more. They are refused or \
+                 wait, although another one would serve them.",
                 seconds(span)
             ),
             "delay_loop 5",
-        ));
+        );
+        found.push(finding.shown_by(dies_after_a_check(&metastore.name, span)));
     }
     let expires = design.reads(director, EXPIRE);
     if expires.text != "0" {
@@ -470,6 +471,22 @@ fn directors(design: &Design<'_>) -> Vec<Finding> {
     let advice = vec![format!("config.keepalived.{}=1", quoted(EXPIRE))];
     found.push(finding.shown_by(drill.advice(advice)));
     found
+}
+
+/// Where in its loop a director is, is chance; but it has just looked when it takes a server back.
+fn dies_after_a_check(metastore: &str, delay_loop: SimDuration) -> Drill {
+    let kill = |when: &str| format!("{{kind=\"kill\",target=\"{metastore}\",{when}}}");
+    let faults = [
+        kill("at=\"10s\",until={note=\"lvs/down\"}"),
+        kill("on={note=\"lvs/up\"},until=\"never\""),
+    ];
+    let injury = "a Metastore dies just after a check";
+    let loops = |count| quoted(&format!("{}ms", delay_loop.times(count).as_millis()));
+    Drill::new(injury, Load::Tables, &faults, Shows::DeadKept(delay_loop))
+        .set(format!("run.warm_up={}", loops(2)))
+        .set(format!("run.stability={}", loops(2)))
+        .set(format!("run.horizon={}", loops(8)))
+        .advice(vec!["config.keepalived.delay_loop=5".to_string()])
 }
 
 fn name_kept(design: &Design<'_>) -> Option<Finding> {

@@ -12,7 +12,7 @@ use super::finding::{Finding, Rule, Severity};
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 
-const SESSION: &str = "ha.zookeeper.session-timeout.ms";
+pub(super) const SESSION: &str = "ha.zookeeper.session-timeout.ms";
 const HEALTH: &str = "ha.health-monitor.rpc-timeout.ms";
 const WRITE: &str = "dfs.qjournal.write-txns.timeout.ms";
 const RPC: &str = "ipc.client.rpc-timeout.ms";
@@ -160,7 +160,7 @@ struct View<'a> {
 }
 
 /// What the servers grant: the least and the most.
-fn granted(design: &Design<'_>) -> Option<(SimDuration, SimDuration)> {
+pub(super) fn granted(design: &Design<'_>) -> Option<(SimDuration, SimDuration)> {
     let server = design.of_role("zookeeper").next()?;
     let span = |key| design.reads(server, key).span.unwrap_or_default();
     let tick = span("tickTime");

@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
-use super::drill::{Drill, Load, Shows, fault};
+use super::drill::{Drill, Load, Shows, fault, zookeeper};
+use super::fencing;
 use super::finding::{Finding, Rule, Severity};
 use super::need::Need;
 use crate::scenario::Said;
@@ -53,14 +54,14 @@ const SERVERS_IGNORED: Rule = Rule {
     title: "ZooKeeper does not read its list of servers",
     because: "a server without a list stands alone; the keys begin with `server.` in small \
               letters, other spellings become system properties (QuorumPeerConfig)",
-    shown: false,
+    shown: true,
 };
 const WEIGHTS: Rule = Rule {
     id: "voters/one-outweighs-all",
     severity: Severity::Lethal,
     title: "one ZooKeeper server has all the say",
     because: "with groups a majority is one of weights, not of servers (QuorumHierarchical)",
-    shown: false,
+    shown: true,
 };
 const ORACLE: Rule = Rule {
     id: "voters/oracle",
@@ -89,6 +90,8 @@ pub(super) const FAMILY: Family = Family {
 const SHARED: &str = "dfs.namenode.shared.edits.dir";
 const JOURNALNODE: &str = "journalnode";
 const ZOOKEEPER: &str = "zookeeper";
+/// What a list of servers that is not read comes to in a scenario.
+const STANDS_ALONE: &str = "hadr.server.stands-alone";
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let services = design.nameservices();
@@ -96,6 +99,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         services.iter().filter_map(|service| journals(design, service)).collect();
     match ignored(design).or_else(|| weights(design)) {
         Some(finding) => found.push(finding),
+        None if !groups(design).is_empty() => {} // heads are not what is counted
         None => {
             let ensembles = design.groups(ZOOKEEPER);
             found.extend(ensembles.iter().filter_map(|(_, all)| servers(design, &services, all)));
@@ -251,6 +255,7 @@ fn ignored(design: &Design<'_>) -> Option<Finding> {
             )
         }
     };
+    let finding = Finding { drill: two_actives(design), ..finding };
     Some(finding.says(
         format!(
             "{who} stands alone and knows nothing of the others. Two failover controllers can each \
@@ -258,6 +263,32 @@ fn ignored(design: &Design<'_>) -> Option<Finding> {
         ),
         instead,
     ))
+}
+
+/// An import places one server; two more join it. Which one a controller calls is chance, so cuts
+/// choose; they leave a majority to servers that are an ensemble.
+fn two_actives(design: &Design<'_>) -> Option<Drill> {
+    let [service] = &design.nameservices()[..] else { return None };
+    let [first] = service.servers[..] else { return None };
+    let mut controllers: Vec<&Placed> = design.of_role("zkfc").collect();
+    controllers.sort_by_key(|controller| controller.host != first.host);
+    let [near, far, ..] = controllers[..] else { return None };
+    // Hosts are cut, and the far NameNode must still write.
+    let beside = service.journals.iter().filter(|journal| journal.host == first.host).count();
+    let writes = beside * 2 < service.journals.len();
+    if first.name != "zk1" || !writes || !fencing::is_read(design, service) {
+        return None;
+    }
+    let cut = |controller: &Placed, from: &str| {
+        let (name, when) = (&controller.name, "at=\"0s\",until=\"never\"");
+        format!("{{kind=\"cut\",target=\"{name}\",from=[{from}],{when}}}")
+    };
+    let faults = [cut(near, "\"zk3\""), cut(far, "\"zk1\",\"zk2\"")];
+    let injury = "two controllers start, each after -formatZK, and reach different servers";
+    let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::TwoActives);
+    let sets = ["run.warm_up=\"0s\"".to_string(), zookeeper(STANDS_ALONE, "true")];
+    let drill = more(design, ZOOKEEPER, 2).into_iter().chain(sets).fold(drill, Drill::set);
+    Some(drill.advice(vec![zookeeper(STANDS_ALONE, "false")]))
 }
 
 /// The votes of each server, group by group; empty without groups, when each server has one.
@@ -269,7 +300,8 @@ pub(super) fn groups(design: &Design<'_>) -> Vec<Vec<(usize, u64)>> {
     let listed = |said: &Said| {
         said.value.split(':').filter_map(|one| one.trim().parse().ok()).map(votes).collect()
     };
-    numbered(design, "group").map(|(_, said)| listed(said)).collect()
+    let groups = numbered(design, "group").filter(|(_, said)| !said.value.is_empty());
+    groups.map(|(_, said)| listed(said)).collect()
 }
 
 /// `weight.1=…` as 1 and what was written.
@@ -291,12 +323,21 @@ fn weights(design: &Design<'_>) -> Option<Finding> {
     let (needed, own) = all.iter().find(|(server, _)| !need.met(&BTreeSet::from([**server])))?;
     let said = numbered(design, "weight").find(|(of, _)| of == needed).map(|(_, said)| said);
     let sum = all.values().fold(0_u64, |sum, own| sum.saturating_add(*own));
-    Some(Finding::about(&WEIGHTS, said.or_else(|| design.first_of(&["group"]))).says(
+    let finding = Finding::about(&WEIGHTS, said.or_else(|| design.first_of(&["group"]))).says(
         format!(
             "Server {needed} has {own} of {sum} votes: while it is down there is no majority, \
              however many others are up. {} servers are as available as one.",
             all.len()
         ),
-        "no `weight.` lines: each server has one vote then",
-    ))
+        "no `group.` and `weight.` lines: each server has one vote then",
+    );
+    let name = format!("zk{needed}");
+    let servers: Vec<&Placed> = design.of_role(ZOOKEEPER).collect();
+    if servers.len() != all.len() || servers.iter().all(|server| server.name != name) {
+        return Some(finding);
+    }
+    let killed = [fault("kill", &name, "10s", "never")];
+    let drill = Drill::new(&format!("{name} is killed"), Load::Ensemble, &killed, Shows::Outage);
+    let advice = numbered(design, "group").map(|(_, said)| zookeeper(&said.key, "")).collect();
+    Some(finding.shown_by(drill.advice(advice)))
 }

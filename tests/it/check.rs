@@ -180,6 +180,39 @@ const CASES: &[(&str, Case)] = &[
     ),
     ("timeouts/session-unlimited", Lines(&["zoo.maxSessionTimeout = 3600000"])),
     ("timeouts/image-slow", Lines(&["dfs.image.transfer.bandwidthPerSec = 1048576"])),
+    ("statements/rare-checks", Set(METASTORES, &["topology.roles.metastore-lvs=1"])),
+    (
+        "statements/rare-checks",
+        Set(
+            METASTORES,
+            &[
+                "topology.roles.metastore-lvs=2",
+                "topology.roles.metastore-address=1",
+                "config.keepalived.delay_loop=21",
+            ],
+        ),
+    ),
+    // Whichever of them is active at first.
+    ("clients/one-namenode", Lines(&["fs.defaultFS = hdfs://h1:8020"])),
+    ("clients/one-namenode", Lines(&["fs.defaultFS = hdfs://h2:8020"])),
+    ("voters/servers-ignored", Field("05-five-lone-zookeepers")),
+    ("voters/servers-ignored", Lines(&["!zoo.server.1", "!zoo.server.2", "!zoo.server.3"])),
+    ("voters/one-outweighs-all", Field("42-ten-votes-for-one")),
+    // The last server of zoo.cfg is placed first, beside a NameNode.
+    (
+        "voters/one-outweighs-all",
+        Lines(&["zoo.server.3 = h1:2888:3888", "zoo.group.1 = 1:2:3", "zoo.weight.3 = 2"]),
+    ),
+    ("disks/zookeeper-trusts-empty", Lines(&["zoo.snapshot.trust.empty = true"])),
+    ("keys/misspelt", Lines(&["ha.zookeeper.session.timeout.ms = 20000"])),
+    ("keys/misspelt", Lines(&["ha.health-monitor.check-intervall.ms = 2000"])),
+    ("keys/misspelt", Lines(&["ipc.client.connect.time-out = 5000"])),
+    ("keys/misspelt", Lines(&["dfs.ha.tail-edit.period = 10"])),
+    // To Hadoop a blank behind a name is nothing: the key stands twice.
+    (
+        "keys/overruled",
+        Lines(&["ipc.client.connect.timeout = 5000", "ipc.client.connect.timeout  = 30000"]),
+    ),
     ("statements/dropped-without-a-word", Set(METASTORES, &["topology.roles.metastore-lvs=1"])),
 ];
 
@@ -261,12 +294,22 @@ Made from the rules themselves; `hadr list checks` prints them in short.
 * *Warning*: a failure costs more than it must, or the next one finds no spare.
 * *Note*: as upstream ships it, and not what most people think.
 
-`--prove` runs the scenario behind a finding, and once more with the advice carried out. Rules
-without a tick rest on upstream's source. Most are about how a file is read, which is over when a
-scenario begins; the model of ZooKeeper has no weights, oracle or trust in an empty disk; and what
-`statements/rare-checks` costs depends on where in the loop a server dies. A finding also goes
-without its scenario where the files lack what that needs: a NameNode, say, beside a zoo.cfg;
-and in a design that speaks of one of its clients by name.
+`--prove` runs the scenario behind a finding, and once more with the advice carried out. A finding
+goes without its scenario where the files lack what that needs: a NameNode, say, beside a zoo.cfg;
+and in a design that speaks of one of its clients by name. A misspelt or overruled line has one only
+if it sets a timer that every failover feels (the session, the pace of health checks or of tailing,
+the time-out of a connect): the run must be that of the value that counts, and another one once the
+line is heard. That Hadoop passes the line over, the run takes from the import.
+
+Rules without a tick rest on upstream's source:
+
+* `clients/no-proxy-provider`, `keys/not-a-number`: the process fails while it reads its files. A
+  scenario could only be told to fail, and would prove nothing.
+* `keys/other-release`, `names/suffix-of-nobody`: these are keys that no model reads, or that say
+  who runs where; no value set over the design would make the line heard.
+* `failover/zookeeper-strangers`, `names/one-namenode-two-hosts`: the cost depends on what answers
+  to the other name, if anything does, and the files do not say.
+* `voters/oracle`: it depends on the program that writes the oracle's file; the model has none.
 ",
     );
     for family in FAMILIES {
@@ -369,4 +412,9 @@ fn disks_and_stock_values_are_shown() {
 #[test]
 fn names_and_data_are_shown() {
     prove(&["names", "data"]);
+}
+
+#[test]
+fn lines_that_nobody_hears_are_shown() {
+    prove(&["keys"]);
 }

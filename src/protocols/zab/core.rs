@@ -4,11 +4,13 @@
 //! Never here: what a leader or a learner decides.
 //! Modelled on: 3.8.4 `QuorumPeer` (fields), `ZooKeeperServer` (shared pipeline).
 
+use std::collections::BTreeSet;
+
 use super::database::Database;
 use super::interface::{Effect, Logged, Machine, Ticket, Timer, Volume, WriteKind};
 use super::log_thread::LogThread;
 use super::rules::Rules;
-use super::types::{Ballot, Epoch, Settings, Zxid};
+use super::types::{Ballot, Epoch, Settings, Sid, Zxid};
 use crate::engine::time::Monotonic;
 use crate::protocols::Outbox;
 
@@ -60,9 +62,10 @@ impl<M: Machine> Core<M> {
         Ticket { kind, reign: self.reign }
     }
 
-    /// Whether so many servers are a quorum.
-    pub fn is_quorum(&self, servers: usize) -> bool {
-        (self.rules.quorum)(servers, self.settings.voters.len())
+    /// Whether these servers are a quorum.
+    pub fn is_quorum(&self, servers: &BTreeSet<Sid>) -> bool {
+        let (votes, of) = self.settings.groups.votes(servers, self.settings.voters.len());
+        (self.rules.quorum)(votes, of)
     }
 
     /// The vote for oneself, with which an election begins.

@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 
+use super::groups::Groups;
 use super::rules::{self, Rules};
 use super::types::{Ballot, Epoch, Notification, PeerState, Round, Settings, Sid, Vote, Zxid};
 use crate::engine::time::SimDuration;
@@ -48,6 +49,7 @@ enum Phase {
 pub struct Election {
     me: Sid,
     voters: Vec<Sid>,
+    groups: Groups,
     rules: Rules,
     notification_min: SimDuration,
     notification_max: SimDuration,
@@ -70,6 +72,7 @@ impl Election {
         Election {
             me: settings.me,
             voters: settings.voters.clone(),
+            groups: settings.groups.clone(),
             rules,
             notification_min: settings.notification_min,
             notification_max: settings.notification_max,
@@ -237,11 +240,14 @@ impl Election {
 
     fn quorum_agrees(&self, votes: &BTreeMap<Sid, Vote>, vote: &Vote) -> bool {
         let agreeing = rules::agreeing(votes, vote, self.rules.election.agree);
-        (self.rules.quorum)(agreeing.len(), self.voters.len())
+        let (votes, of) = self.groups.votes(&agreeing, self.voters.len());
+        (self.rules.quorum)(votes, of)
     }
 
     fn beats(&self, new: &Ballot, current: &Ballot) -> bool {
-        new.zxid != Zxid::UNKNOWN && (self.rules.election.better)(new, current)
+        new.zxid != Zxid::UNKNOWN
+            && self.groups.may_lead(new.leader)
+            && (self.rules.election.better)(new, current)
     }
 
     fn done(&mut self, ballot: Ballot, out: &mut Outbox<Effect>) {

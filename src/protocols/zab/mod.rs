@@ -10,6 +10,7 @@ pub mod connections;
 pub mod core;
 pub mod database;
 pub mod election;
+pub mod groups;
 pub mod interface;
 pub mod leader;
 pub mod learner;
@@ -23,6 +24,7 @@ pub mod types;
 #[cfg(test)]
 mod tests;
 
+pub use groups::Groups;
 pub use interface::{
     Effect, Input, Leave, Logged, Machine, Ticket, Timer, ToLeader, ToLearner, Volume, WriteKind,
 };

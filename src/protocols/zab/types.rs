@@ -6,6 +6,7 @@
 
 use std::fmt;
 
+use super::groups::Groups;
 use crate::engine::time::SimDuration;
 
 /// `myid`: a server of the ensemble.
@@ -129,6 +130,8 @@ pub struct Settings {
     pub me: Sid,
     /// The voting members, ascending.
     pub voters: Vec<Sid>,
+    /// `group.N` and `weight.N`.
+    pub groups: Groups,
     /// `tickTime`.
     pub tick: SimDuration,
     /// `initLimit`, in ticks.
@@ -184,6 +187,7 @@ impl Settings {
         Settings {
             me: Sid(me),
             voters: (1..=n).map(Sid).collect(),
+            groups: Groups::default(),
             tick: SimDuration::from_millis(2_000),
             init_limit: 10,
             sync_limit: 5,

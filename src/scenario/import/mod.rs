@@ -324,11 +324,6 @@ impl Importer<'_> {
             self.notes.push((line.place, note.to_string()));
             return Ok(false);
         }
-        if line.key.starts_with("group.") || line.key.starts_with("weight.") {
-            let note = "groups and weights are not modelled: every server has one vote";
-            self.notes.push((line.place, note.to_string()));
-            return Ok(false);
-        }
         let name = line.key.strip_prefix("zookeeper.").unwrap_or(&line.key);
         for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper") {
             let Some(found) = find(&keys.rows, name) else { continue };

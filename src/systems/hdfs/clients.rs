@@ -320,7 +320,12 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         .find(|spec| spec.name == load.service)
         .ok_or_else(|| format!("{}: an hdfs-client does not call {}", placed.name, load.service))?;
     let group = placed.group.as_deref();
-    let namenodes = namenodes(build.population, group);
+    let mut namenodes = namenodes(build.population, group);
+    let only = placed.config.get(keys::HADR_CLIENT_NAMENODE);
+    if !only.is_empty() {
+        let only = build.population.named(&only).map(|one| one.process);
+        namenodes.retain(|one| Some(one.process) == only);
+    }
     if namenodes.is_empty() {
         return Err(format!("{}: no NameNode to call", placed.name));
     }

@@ -1,7 +1,7 @@
 //! Keys of ZooKeeper: what an operator may say in zoo.cfg, and what a scenario's own clients ask.
 //!
-//! Here: one row per key that a server reads, system properties without their `zookeeper.`; rows of
-//! workload clients begin with `hadr.`.
+//! Here: one row per key that a server reads, system properties without their `zookeeper.`; rows
+//! that upstream does not have begin with `hadr.`.
 //! Never here: the server list (topology), how a key is read.
 //! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig`; conf/zoo_sample.cfg for the three ticks.
 
@@ -143,6 +143,42 @@ key_table! {
         stock: &[(ZOOKEEPER_3_8, true)],
         sweep: (false, true),
         mechanism: "zookeeper/election",
+    }
+    /// Whether a server that finds a log and no snapshot starts, and takes the log for all there
+    /// was.
+    SNAPSHOT_TRUST_EMPTY: bool {
+        name: "snapshot.trust.empty",
+        unit: Plain,
+        stock: &[(ZOOKEEPER_3_8, false)],
+        sweep: (false, true),
+        mechanism: "zookeeper/log",
+    }
+    /// With a number up to 255 behind it, the servers of a group: `1:2:3` for zk1, zk2 and zk3. A
+    /// quorum is then most of the weight in most of the groups.
+    GROUP: &'static str {
+        name: "group",
+        suffix: Nameservice,
+        unit: Plain,
+        stock: &[(ZOOKEEPER_3_8, "")],
+        sweep: ("", ""),
+        mechanism: "zookeeper/quorum",
+    }
+    /// With a server's number behind it, its weight within its group.
+    WEIGHT: u64 {
+        name: "weight",
+        suffix: Nameservice,
+        unit: Plain,
+        stock: &[(ZOOKEEPER_3_8, 1)],
+        sweep: (1, 10),
+        mechanism: "zookeeper/quorum",
+    }
+    /// Whether a server knows of no other, as when its zoo.cfg lists none; clients still call all.
+    SERVER_STANDS_ALONE: bool {
+        name: "hadr.server.stands-alone",
+        unit: Plain,
+        stock: &[(ZOOKEEPER_3_8, false)],
+        sweep: (false, true),
+        mechanism: "zookeeper/quorum",
     }
     /// Whether a transaction is synced to disk before it is acknowledged: yes or no.
     FORCE_SYNC: &'static str {

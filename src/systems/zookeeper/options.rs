@@ -9,7 +9,7 @@ use crate::engine::distributions::Latency;
 use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
 use crate::history::ResourceName;
-use crate::protocols::zab::{Rules, Settings, Sid};
+use crate::protocols::zab::{Groups, Rules, Settings, Sid};
 use crate::protocols::zookeeper::SessionRules;
 
 use super::keys;
@@ -97,6 +97,7 @@ pub fn settings(config: &Config, me: Sid, voters: Vec<Sid>) -> Settings {
     Settings {
         me,
         voters,
+        groups: Groups::default(),
         tick: config.get(keys::TICK_TIME),
         init_limit: config.get(keys::INIT_LIMIT),
         sync_limit: config.get(keys::SYNC_LIMIT),
@@ -115,6 +116,16 @@ pub fn settings(config: &Config, me: Sid, voters: Vec<Sid>) -> Settings {
     }
 }
 
+/// The `group.N` and `weight.N` lines; `sid_of` finds a server by the number that it has there.
+pub fn groups(config: &Config, sid_of: impl Fn(&str) -> Option<Sid>) -> Groups {
+    let weight = |id: &str| config.clone().scoped(Some(id), None).get(keys::WEIGHT);
+    let members = |list: &str| -> Vec<(Sid, u64)> {
+        list.split(':').map(str::trim).filter_map(|id| Some((sid_of(id)?, weight(id)))).collect()
+    };
+    let lists = (0..=u8::MAX).filter_map(|n| config.written(&format!("{}.{n}", keys::GROUP.name)));
+    Groups(lists.map(members).filter(|group| !group.is_empty()).collect())
+}
+
 impl ServerOptions {
     /// The `me`-th server of `ensemble` under `config`.
     pub fn read(
@@ -129,6 +140,9 @@ impl ServerOptions {
             let written: SimDuration = config.get(key);
             if written.is_zero() { zab.tick.times(ticks) } else { written }
         };
+        let mut rules =
+            if config.profile() == keys::ZOOKEEPER_3_9 { Rules::V3_9 } else { Rules::V3_8_4 };
+        rules.disk.trusts_log_alone = config.get(keys::SNAPSHOT_TRUST_EMPTY);
         ServerOptions {
             session_timeout_min: or_ticks(keys::MIN_SESSION_TIMEOUT, 2),
             session_timeout_max: or_ticks(keys::MAX_SESSION_TIMEOUT, 20),
@@ -137,11 +151,7 @@ impl ServerOptions {
             force_sync: config.get(keys::FORCE_SYNC) != "no",
             snapshot_size_factor: config.get(keys::SNAPSHOT_SIZE_FACTOR),
             ensemble,
-            rules: if config.profile() == keys::ZOOKEEPER_3_9 {
-                Rules::V3_9
-            } else {
-                Rules::V3_8_4
-            },
+            rules,
             sessions: SessionRules::UPSTREAM,
             spans,
             log,

@@ -17,7 +17,7 @@ use crate::systems::{
 use super::clients::{self, SERVER_ROLE};
 use super::keys::{self, ZOOKEEPER_3_8, ZOOKEEPER_3_9};
 use super::marks::{self, MARKS};
-use super::options::{ServerOptions, Spans};
+use super::options::{ServerOptions, Spans, groups};
 use super::server::ZooKeeperServer;
 
 /// The ensemble's log, in the history.
@@ -181,7 +181,15 @@ const SELECTORS: [SelectorSpec; 5] = [
 
 fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let members = build.population.of_group(SERVER_ROLE, placed.group.as_deref());
-    let ensemble: Vec<_> = (1..).map(Sid).zip(members.map(|member| member.process)).collect();
+    let mut members: Vec<(Sid, &Placed)> = (1..).map(Sid).zip(members).collect();
+    let stands_alone = placed.config.get(keys::SERVER_STANDS_ALONE);
+    members.retain(|(_, member)| !stands_alone || member.process == placed.process);
+    // An import names a server after its number in zoo.cfg, wherever it places it.
+    let groups = groups(&placed.config, |id| {
+        let mut members = members.iter();
+        members.find(|(_, one)| one.name.strip_prefix(SERVER.short) == Some(id)).map(|one| one.0)
+    });
+    let ensemble: Vec<_> = members.iter().map(|(sid, member)| (*sid, member.process)).collect();
     let me = ensemble.iter().find(|(_, process)| *process == placed.process);
     let me = me.ok_or("a server is one of the servers")?.0;
     if 255 < me.0 {
@@ -189,11 +197,12 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     }
     let span = |ms| SimDuration::from_millis(ms);
     let spans = Spans::measured(span(build.size(START_MS)), span(build.size(SHUTDOWN_MS)));
-    let log = match &placed.group {
+    let log = match stands_alone.then_some(&placed.name).or(placed.group.as_ref()) {
         Some(ensemble) => build.resource(&format!("{LOG}/{ensemble}")),
         None => build.resource(LOG),
     };
     let mut options = ServerOptions::read(&placed.config, me, ensemble, spans, log);
+    options.zab.groups = groups;
     if let Ok(count @ 1..) = usize::try_from(build.size(COMMIT_LOG.name)) {
         options.zab.commit_log_count = count;
     }

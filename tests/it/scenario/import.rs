@@ -366,12 +366,10 @@ fn what_was_read_otherwise_than_written_is_noted() {
         hdfs-site.xml:11: what org.example.Pdu(7) does is not known here: it is taken to succeed; hadr.fencing.shell.outcomes can say otherwise
         hdfs-site.xml:11: what shell(/opt/fence.sh $target_host) does is not known here: it is taken to succeed; hadr.fencing.shell.outcomes can say otherwise
         zoo.cfg:2: ZooKeeper reads `server.`, in small letters, and ignores this line: each such server stands alone
-        zoo.cfg:4: groups and weights are not modelled: every server has one vote
         zoo.cfg:6: server.2 is an observer: it has no vote and is left out"#]].assert_eq(&imported.notes.join("\n"));
     expect![[r#"
         core-site.xml:2: fs.defaultFs = hdfs://ns
-        zoo.cfg:2: Server.1 = z1:2888:3888
-        zoo.cfg:4: weight.1 = 3"#]]
+        zoo.cfg:2: Server.1 = z1:2888:3888"#]]
     .assert_eq(&imported.unused.join("\n"));
 }
 

@@ -69,11 +69,8 @@ impl<M: Machine> Leader<M> {
         let previous_outstanding = self.outstanding.contains_key(&Zxid(zxid.0 - 1));
         let Some(proposal) = self.outstanding.get_mut(&zxid) else { return };
         proposal.acks.insert(sid);
-        let case = CommitCase {
-            previous_outstanding,
-            acks: proposal.acks.len(),
-            voters: core.settings.voters.len(),
-        };
+        let (acks, voters) = core.settings.groups.votes(&proposal.acks, core.settings.voters.len());
+        let case = CommitCase { previous_outstanding, acks, voters };
         if !(core.rules.leading.may_commit)(&case) {
             return;
         }

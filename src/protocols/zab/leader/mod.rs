@@ -318,7 +318,7 @@ impl<M: Machine> Leader<M> {
             self.epoch = accepted.next();
         }
         self.connecting.insert(sid);
-        if self.connecting.contains(&core.settings.me) && core.is_quorum(self.connecting.len()) {
+        if self.connecting.contains(&core.settings.me) && core.is_quorum(&self.connecting) {
             self.epoch_fixed = true;
             core.promise(self.epoch, turn);
         }
@@ -371,7 +371,7 @@ impl<M: Machine> Leader<M> {
 
     fn epoch_acks_counted(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         let with_me = self.electing.contains(&core.settings.me);
-        if !self.election_finished && with_me && core.is_quorum(self.electing.len()) {
+        if !self.election_finished && with_me && core.is_quorum(&self.electing) {
             self.election_finished = true;
             self.phase = Phase::PersistEpoch;
             turn.ask(Effect::Cancel(Timer::Leader));
@@ -407,7 +407,7 @@ impl<M: Machine> Leader<M> {
         let right = zxid == Zxid::of(self.epoch, 0);
         if !self.quorum_formed && right {
             self.new_leader_acks.insert(sid);
-            self.quorum_formed = core.is_quorum(self.new_leader_acks.len());
+            self.quorum_formed = core.is_quorum(&self.new_leader_acks);
         }
         if self.quorum_formed {
             for link in self.links_in(State::AwaitNewLeaderQuorum) {
@@ -467,7 +467,7 @@ impl<M: Machine> Leader<M> {
         }
         if !self.tick_skip {
             self.tick += 1;
-            if !core.is_quorum(self.synced(core.settings.me).len()) {
+            if !core.is_quorum(&self.synced(core.settings.me)) {
                 return Err(Leave("Not sufficient followers synced"));
             }
         }

@@ -14,9 +14,9 @@ use super::majority;
 pub struct CommitCase {
     /// Whether the one before it is still outstanding.
     pub previous_outstanding: bool,
-    /// Servers that acknowledged it, voters only.
+    /// Servers that acknowledged it, voters only; groups, where there are any.
     pub acks: usize,
-    /// Voters.
+    /// Voters, or groups.
     pub voters: usize,
 }
 

@@ -171,6 +171,15 @@ key_table! {
         sweep: (SimDuration::from_millis(100), SimDuration::from_secs(30)),
         mechanism: "hdfs/reader",
     }
+    /// The one NameNode that measured clients call, as when `fs.defaultFS` names its host; empty:
+    /// they call the nameservice.
+    HADR_CLIENT_NAMENODE: &'static str {
+        name: "hadr.client.namenode",
+        unit: Plain,
+        stock: &[(HADOOP_3_4, "")],
+        sweep: ("", ""),
+        mechanism: "hdfs/client",
+    }
     /// How much a measured client writes into a file; assumption.
     HADR_CLIENT_FILE_BYTES: u64 {
         name: "hadr.client.file-bytes",
