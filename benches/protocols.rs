@@ -94,6 +94,12 @@ fn main() {
     for (name, watch) in [("measured", Watch::default()), ("and fully watched", everything)] {
         measure(&format!("nn-process-kill, {name}"), 600, || open("nn-process-kill", watch));
     }
+    let writers = r#"workload=[{service="hdfs-meta-write",clients=4,rate="20/s"}]"#.to_string();
+    let writers = cases::scenario("nn-process-kill", &[writers], &registry);
+    measure("nn-process-kill, without readers", 600, || {
+        let session = Session::open(writers.clone(), registry.clone(), 0, Watch::default());
+        session.expect("it can be built")
+    });
     measure("at-rest", 3_600, || open("at-rest", Watch::default()));
     measure("at-rest, everything carried out", 3_600, || {
         let mut session = open("at-rest", Watch::default());

@@ -12,6 +12,7 @@ use std::marker::PhantomData;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Interface, Port, Tag, Timer, Turn};
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// `kRpcNegotiationTimeoutMs`: until then a connection is there, or it failed.
@@ -106,7 +107,7 @@ pub struct Calls<S: Service> {
     /// The first of [`Calls::TIMER_KINDS`] tag kinds that belong to it.
     base_kind: u32,
     links: BTreeMap<ProcessId, Link<S>>,
-    open: BTreeMap<u32, (ProcessId, Timer)>,
+    open: SmallMap<u32, (ProcessId, Timer)>,
     last: u32,
     ended: VecDeque<(u32, Ended<S::Response>)>,
 }
@@ -117,7 +118,7 @@ impl<S: Service> Calls<S> {
 
     /// None yet.
     pub fn new(base_kind: u32) -> Calls<S> {
-        let (links, open, ended) = (BTreeMap::new(), BTreeMap::new(), VecDeque::new());
+        let (links, open, ended) = (BTreeMap::new(), SmallMap::new(), VecDeque::new());
         Calls { base_kind, links, open, last: 0, ended }
     }
 

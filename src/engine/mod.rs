@@ -34,6 +34,7 @@ pub mod process;
 mod resource;
 mod rest;
 mod slab;
+pub mod small_map;
 mod stacks;
 mod tcp;
 pub mod time;

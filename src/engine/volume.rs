@@ -6,10 +6,10 @@
 
 use std::any::Any;
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
 
 use super::dice::{Words, below};
 use super::log::Log;
+use super::small_map::SmallMap;
 use super::time::{SimDuration, SimTime};
 
 /// How long a change stays in memory alone if nobody syncs it: Linux writes back what has been
@@ -199,7 +199,7 @@ pub(super) struct Clock {
 #[derive(Clone, Default)]
 pub(super) struct Volume {
     pub(super) clock: Clock,
-    files: BTreeMap<FileName, File>,
+    files: SmallMap<FileName, File>,
     inode_last: u64,
     /// Which file was appended to last.
     appended: u64,
@@ -215,16 +215,13 @@ impl Volume {
     }
 
     pub(super) fn names(&self, kind: &'static str) -> Vec<FileName> {
-        let range = FileName(kind, 0)..=FileName(kind, u64::MAX);
-        self.files.range(range).map(|(name, _)| *name).collect()
+        self.files.iter().map(|(name, _)| *name).filter(|name| name.0 == kind).collect()
     }
 
     pub(super) fn append<R: Record>(&mut self, name: FileName, record: R) {
         let inodes = &mut self.inode_last;
-        let file = self
-            .files
-            .entry(name)
-            .or_insert_with(|| File::new(next(inodes), Box::new(Log::<R>::new())));
+        let new = || File::new(next(inodes), Box::new(Log::<R>::new()));
+        let file = self.files.get_or_insert_with(name, new);
         self.appended = file.inode;
         if self.full || file.untold {
             (file.short, file.untold) = (true, true);

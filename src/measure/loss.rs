@@ -13,6 +13,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::history::{OpId, Outcome, SharedLog};
 
@@ -48,7 +49,7 @@ struct Write {
 /// The writes of one service.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
-    pending: BTreeMap<OpId, u64>,
+    pending: SmallMap<OpId, u64>,
     acknowledged: SharedLog<Write>,
     audit_began: Option<SimTime>,
     present: BTreeMap<OpId, bool>,

@@ -23,12 +23,13 @@
 //! Never here: how the service works.
 //! Modelled on: hyperfine's distrust of its own numbers.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::latency::Latencies;
 use super::{ServiceMeasure, Setup, loss};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::history::{OpId, Outcome};
 
@@ -138,7 +139,7 @@ pub(super) struct Tracker {
     horizon: Option<SimTime>,
     calm: Latencies,
     unsettled: Vec<Slow>,
-    pending: BTreeMap<OpId, Pending>,
+    pending: SmallMap<OpId, Pending>,
     without_good: BTreeSet<(SimTime, OpId)>,
     joined: Vec<Span>,
     bare: Vec<(SimTime, SimTime)>,
@@ -174,7 +175,7 @@ impl Tracker {
             horizon: None,
             calm: Latencies::default(),
             unsettled: Vec::new(),
-            pending: BTreeMap::new(),
+            pending: SmallMap::new(),
             without_good: BTreeSet::new(),
             joined: Vec::new(),
             bare: Vec::new(),
@@ -288,11 +289,11 @@ impl Tracker {
         let end = self.horizon.unwrap_or(end);
         self.gap_ends(end);
         let noticeable = self.noticeable();
-        for request in std::mem::take(&mut self.pending).into_values() {
+        for request in std::mem::take(&mut self.pending).values() {
             self.counts.unknown += 1;
             let from = request.invoked + noticeable;
             if from < end {
-                self.add(Span { from, to: end, ended_by: None, ..Span::of(request) });
+                self.add(Span { from, to: end, ended_by: None, ..Span::of(*request) });
             }
         }
         let outages: Vec<_> = self.joined.iter().map(|span| self.outage(span, end)).collect();

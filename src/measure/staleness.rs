@@ -10,6 +10,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::history::{Action, ContentHash, ObjectName, OpId, ServiceName};
 
@@ -37,7 +38,7 @@ struct Open {
 pub(super) struct Tracker {
     /// Reads before are not measured.
     since: SimTime,
-    open: BTreeMap<OpId, Open>,
+    open: SmallMap<OpId, Open>,
     /// In the order in which they ended.
     writes: BTreeMap<ObjectName, VecDeque<Write>>,
     worst: BTreeMap<ServiceName, SimDuration>,
@@ -45,7 +46,7 @@ pub(super) struct Tracker {
 
 impl Tracker {
     pub(super) const fn new(since: SimTime) -> Tracker {
-        Tracker { since, open: BTreeMap::new(), writes: BTreeMap::new(), worst: BTreeMap::new() }
+        Tracker { since, open: SmallMap::new(), writes: BTreeMap::new(), worst: BTreeMap::new() }
     }
 
     pub(super) fn touched(

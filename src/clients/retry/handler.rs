@@ -18,6 +18,7 @@ use crate::clients::hadoop_ipc::{
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Tag};
+use crate::engine::small_map::SmallMap;
 
 const BACK_OFF: Purpose = Purpose::named("retry/back-off");
 
@@ -78,7 +79,7 @@ pub struct RetryInvocationHandler<P: RpcInterface> {
     ipc: IpcClient<P>,
     back_off_tag: u32,
     proxies: BTreeMap<ProxyId, Proxy>,
-    calls: BTreeMap<CallId, Invocation<P>>,
+    calls: SmallMap<CallId, Invocation<P>>,
     finished: VecDeque<Finished<P::Response>>,
 }
 
@@ -89,7 +90,7 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
             ipc: IpcClient::new(tag_base),
             back_off_tag: tag_base + client::TAG_KINDS,
             proxies: BTreeMap::new(),
-            calls: BTreeMap::new(),
+            calls: SmallMap::new(),
             finished: VecDeque::new(),
         }
     }

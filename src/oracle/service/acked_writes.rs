@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use crate::engine::id::EventId;
 use crate::engine::note::Stamped;
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimTime;
 use crate::history::{Fact, OpId, Outcome, ServiceName, SharedLog, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
@@ -22,7 +23,7 @@ pub const PROPERTY: Property = Property {
 /// Acknowledged writes, and those an audit missed.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AckedWrites {
-    writing: BTreeMap<OpId, ServiceName>,
+    writing: SmallMap<OpId, ServiceName>,
     acknowledged: SharedLog<(OpId, EventId)>,
     missing: BTreeMap<(ServiceName, OpId), (SimTime, EventId)>,
 }

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use crate::engine::note::Stamped;
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimTime;
 use crate::history::{Fact, OpId, Outcome, ServiceName, kind};
 use crate::oracle::{Checker, Evidence, Findings, GRACE, Gap, Property};
@@ -20,7 +21,7 @@ pub const PROPERTY: Property = Property {
 
 #[derive(Clone, Debug, Default)]
 struct Service {
-    since: BTreeMap<OpId, SimTime>,
+    since: SmallMap<OpId, SimTime>,
     returned: bool,
 }
 
@@ -54,7 +55,7 @@ impl Checker for Returns {
             let in_time = healed <= invoked && entry.at <= healed + GRACE;
             if matches!(outcome, Outcome::Served | Outcome::Refused) && in_time {
                 service.returned = true;
-                service.since.clear();
+                service.since = SmallMap::new();
             }
         }
     }

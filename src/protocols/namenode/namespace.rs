@@ -231,28 +231,24 @@ impl Namespace {
         content: u64,
         mut log: impl FnMut(Change),
     ) -> Result<InodeId, Refusal> {
-        self.admit_mkdirs(path)?;
-
-        let mut parent = ROOT;
-        for name in path {
-            parent = match self.children.get((parent, *name)) {
-                Some(inode) => inode.id,
-                None => {
-                    let inode = self.inode_next();
-                    let change = Change::Mkdir { parent, name: *name, inode, content };
-                    self.apply(change);
-                    log(change);
-                    inode
-                }
-            };
+        let (mut parent, missing) = self.admit_mkdirs(path)?;
+        for name in missing {
+            let inode = self.inode_next();
+            let change = Change::Mkdir { parent, name: *name, inode, content };
+            self.apply(change);
+            log(change);
+            parent = inode;
         }
         Ok(parent)
     }
 
-    fn admit_mkdirs(&self, path: &[Name]) -> Result<(), Refusal> {
+    /// The last directory of a path that is there, and the names behind it.
+    fn admit_mkdirs<'a>(&self, path: &'a [Name]) -> Result<(InodeId, &'a [Name]), Refusal> {
         let mut parent = ROOT;
         for (depth, name) in path.iter().enumerate() {
-            let Some(inode) = self.children.get((parent, *name)) else { return Ok(()) };
+            let Some(inode) = self.children.get((parent, *name)) else {
+                return Ok((parent, &path[depth..]));
+            };
             match inode.kind {
                 Kind::Directory => parent = inode.id,
                 Kind::File { .. } if depth + 1 == path.len() => {
@@ -261,7 +257,7 @@ impl Namespace {
                 Kind::File { .. } => return Err(Refusal::ParentNotDirectory),
             }
         }
-        Ok(())
+        Ok((parent, &[]))
     }
 
     /// `create`: a new, open file; missing parents are made, an old file is replaced only if

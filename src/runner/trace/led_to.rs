@@ -19,6 +19,9 @@ const A_WHILE: SimDuration = SimDuration::from_secs(5);
 /// What single messages say so long after the last fault is everyday business, too.
 const LONG_AFTER: SimDuration = SimDuration::from_secs(60);
 
+/// What kind of process went through what.
+type Kind<'a> = (&'a str, &'static str, &'static str, Option<&'static str>);
+
 impl Trace {
     /// From the first fault to the events that show the first violation, in order of time. Where no
     /// event shows it, something that should have happened did not: then all counts that did until
@@ -35,6 +38,7 @@ impl Trace {
             (violation.evidence.clone(), violation.at)
         };
         let past = self.happened_before(&ends);
+        let is_past = |event: &EventId| past.binary_search(event).is_ok();
         // In the first half of the time before a fault, all had to start.
         let half = SimTime::START + fault.since_start().scaled(1, 2);
         let mut everyday = self.repeated((half, fault), EVERYDAY);
@@ -43,7 +47,7 @@ impl Trace {
             everyday.extend(self.repeated((last + A_WHILE, violation.at), EVERYDAY_AFTER));
         }
         let told_at = |at| fault <= at && at <= until;
-        let steps = self.steps.iter().filter(|step| told_at(step.at) && past.contains(&step.event));
+        let steps = self.steps.iter().filter(|step| told_at(step.at) && is_past(&step.event));
         let unusual = steps.filter(|step| {
             let is_heard = step.message.is_some() || ["closed", "reset"].contains(&step.name);
             let is_heard = is_heard && step.at <= last + LONG_AFTER;
@@ -52,7 +56,7 @@ impl Trace {
         });
         let told = record.timeline.iter().filter(|line| {
             let here = told_at(line.at);
-            here && (line.weight == Weight::Fault || past.contains(&line.event))
+            here && (line.weight == Weight::Fault || is_past(&line.event))
         });
         let mut lines: Vec<_> = unusual.map(|step| self.line(step)).chain(told.cloned()).collect();
         lines.sort_by_key(|line| line.at); // stable: an event, then what is told of it
@@ -68,12 +72,12 @@ impl Trace {
         TimelineLine { at: step.at, event: step.event, who, what, weight: Weight::Detail }
     }
 
-    fn kind_of(&self, step: &Step) -> (&str, String) {
-        (&self.lanes[step.lane].role, step.label())
+    fn kind_of(&self, step: &Step) -> Kind<'_> {
+        (&self.lanes[step.lane].role, step.kind, step.name, step.message.map(|(kind, _)| kind))
     }
 
     /// What happened so often in a time.
-    fn repeated(&self, (from, to): (SimTime, SimTime), often: u32) -> BTreeSet<(&str, String)> {
+    fn repeated(&self, (from, to): (SimTime, SimTime), often: u32) -> BTreeSet<Kind<'_>> {
         let mut seen: BTreeMap<_, u32> = BTreeMap::new();
         for step in self.steps.iter().filter(|step| from <= step.at && step.at < to) {
             *seen.entry(self.kind_of(step)).or_default() += 1;
@@ -83,8 +87,8 @@ impl Trace {
 
     /// These events and all that can have had a part in them: what happened earlier at the same
     /// process, and at whoever sent it something, up to then. What lies behind the trace's end has
-    /// everything before it.
-    fn happened_before(&self, ends: &[EventId]) -> BTreeSet<EventId> {
+    /// everything before it. In order.
+    fn happened_before(&self, ends: &[EventId]) -> Vec<EventId> {
         let mut until = vec![EventId(0); self.lanes.len()];
         for end in ends {
             match self.step(*end) {
@@ -92,15 +96,16 @@ impl Trace {
                 None => until.fill(*end),
             }
         }
-        let mut past = BTreeSet::new();
+        let mut past = Vec::new();
         for step in self.steps.iter().rev() {
             if step.event <= until[step.lane] {
-                past.insert(step.event);
+                past.push(step.event);
                 for source in [step.cause, step.gate].into_iter().filter_map(|one| self.step(one)) {
                     until[source.lane] = until[source.lane].max(source.event);
                 }
             }
         }
+        past.reverse();
         past
     }
 }

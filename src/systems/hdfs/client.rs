@@ -23,6 +23,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::dice::{self, below};
 use crate::engine::distributions::{exponential, uniform};
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{Fact, OpId, Outcome};
 use crate::systems::Arrival;
@@ -90,7 +91,7 @@ pub struct HdfsClient {
     options: ClientOptions,
     load: ClientLoad,
     calls: RetryInvocationHandler<ClientNamenode>,
-    under_way: BTreeMap<CallId, Purpose>,
+    under_way: SmallMap<CallId, Purpose>,
     /// Number of the next operation.
     count: u64,
     sessions: u32,
@@ -108,7 +109,7 @@ impl HdfsClient {
             options,
             load,
             calls: RetryInvocationHandler::new(CALLS),
-            under_way: BTreeMap::new(),
+            under_way: SmallMap::new(),
             count: 0,
             sessions: 0,
             arrivals: 0,

@@ -16,6 +16,7 @@ use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Tag};
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::ResourceName;
 use crate::protocols::raft::{
@@ -103,8 +104,10 @@ enum Asked {
 pub(super) struct Consensus {
     pub(super) options: Arc<ConsensusOptions>,
     calls: Calls<ConsensusService>,
-    asked: BTreeMap<u32, Asked>,
+    asked: SmallMap<u32, Asked>,
     pub(super) replicas: BTreeMap<Tablet, Hosted>,
+    /// Empty between two steps: room for what a replica asks.
+    effects: Effects<Op>,
     pub(super) heard: VecDeque<(Tablet, Heard)>,
     /// Masters that have answered a heartbeat, and whether they lead.
     pub(super) masters: VecDeque<(ProcessId, Option<bool>)>,
@@ -120,8 +123,9 @@ impl Consensus {
         let mut consensus = Consensus {
             options,
             calls: Calls::new(CALLS),
-            asked: BTreeMap::new(),
+            asked: SmallMap::new(),
             replicas: BTreeMap::new(),
+            effects: Effects::new(),
             heard: VecDeque::new(),
             masters: VecDeque::new(),
         };
@@ -156,18 +160,16 @@ impl Consensus {
         does: impl FnOnce(&mut Replica<Op>, Monotonic, &mut Effects<Op>) -> T,
     ) -> Option<T> {
         let hosted = self.replicas.get_mut(&tablet)?;
-        let mut out = Effects::new();
-        let done = does(&mut hosted.replica, ctx.now().monotonic, &mut out);
-        hosted.queue.extend(out.into_iter().map(|effect| (effect, asker)));
+        let done = does(&mut hosted.replica, ctx.now().monotonic, &mut self.effects);
+        hosted.queue.extend(self.effects.drain(..).map(|effect| (effect, asker)));
         self.carry_on(tablet, ctx);
         Some(done)
     }
 
     /// What a replica has asked for, until something has to reach the disk first.
     fn carry_on(&mut self, tablet: Tablet, ctx: &mut Ctx<'_>) {
-        let options = Arc::clone(&self.options);
         while let Some(hosted) = self.replicas.get_mut(&tablet)
-            && let Some(stage) = hosted.carry_out_next(&options, ctx)
+            && let Some(stage) = hosted.carry_out_next(&self.options, ctx)
         {
             match stage {
                 Stage::Nothing => {}

@@ -27,8 +27,18 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("systems", &["engine", "history", "protocols", "systems"]),
     ("scenario", &["engine", "history", "faults", "systems"]),
-    ("oracle", &["engine::id", "engine::time", "engine::note", "history"]),
-    ("measure", &["engine::id", "engine::time", "engine::note", "engine::floats", "history"]),
+    ("oracle", &["engine::id", "engine::time", "engine::note", "engine::small_map", "history"]),
+    (
+        "measure",
+        &[
+            "engine::id",
+            "engine::time",
+            "engine::note",
+            "engine::floats",
+            "engine::small_map",
+            "history",
+        ],
+    ),
     (
         "runner",
         &[

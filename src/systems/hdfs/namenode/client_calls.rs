@@ -173,7 +173,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// The lock is held: the state may have changed meanwhile.
     pub(super) fn on_call_locked(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let call = &self.calls[&id];
+        let call = self.calls.get(&id).expect("a parked call");
         let write = call.request.is_write();
         if let Err(refused) = self.check_operation()
             && self.options.rules.checks_role_again
@@ -282,7 +282,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// Changes the tree and queues the edits, under the lock.
     fn execute(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         ctx.work_on(self.options.costs.write);
-        let ClientCall { reply_to, key, from, client, request, .. } = self.calls[&id];
+        let ClientCall { reply_to, key, from, client, request, .. } =
+            *self.calls.get(&id).expect("it holds the lock");
         match self.change(request, (from, client), ctx) {
             Ok(answer) if self.scratch.is_empty() => self.end_call(id, Ok(answer), ctx),
             Ok(_) if self.edit_log.is_none() => {

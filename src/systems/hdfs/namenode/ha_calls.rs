@@ -4,8 +4,6 @@
 //! Never here: how a transition is made (`procedures`).
 //! Modelled on: Hadoop `NameNodeRpcServer`, `NameNode.monitorHealth/getServiceStatus` (3.4.1).
 
-use std::collections::BTreeMap;
-
 use super::procedures::{Caller, ProcedureKind};
 use super::shared_journal::SharedJournal;
 use super::{NameNode, local_journal, tags};
@@ -13,6 +11,7 @@ use crate::clients::hadoop_ipc::RemoteException;
 use crate::clients::hadoop_ipc::server::{Incoming, ReplyTo};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
+use crate::engine::small_map::SmallMap;
 use crate::protocols::namenode::transition::{
     HaState, RequestSource, TransitionCheck, TransitionRefusal,
 };
@@ -26,7 +25,7 @@ use crate::systems::hdfs::api::namenode_protocol::{
 /// Calls that wait for the HA monitors.
 #[derive(Clone, Default)]
 pub(super) struct HaCalls {
-    waiting: BTreeMap<u64, (ReplyTo, HaRequest)>,
+    waiting: SmallMap<u64, (ReplyTo, HaRequest)>,
     last: u64,
     /// A health check that waits for the shared journal's volume, and whether the disks are well.
     probing: Option<(u64, bool)>,
@@ -53,7 +52,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// The monitors are held.
     pub(super) fn on_ha_monitor(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let (reply_to, request) = self.ha_calls.waiting[&id];
+        let (reply_to, request) = *self.ha_calls.waiting.get(&id).expect("it waits");
         if self.state == HaState::Initializing {
             self.ha_calls.waiting.remove(&id);
             return self.answer_ha(reply_to, Err(RemoteException::Retriable), ctx);

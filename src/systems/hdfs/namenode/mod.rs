@@ -33,7 +33,7 @@ mod stories;
 mod tags;
 mod tailing;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 pub use blocks::BlocksSetup;
@@ -48,6 +48,7 @@ use self::shared_journal::{JournalEvent, SharedJournal};
 use crate::clients::hadoop_ipc::server::IpcServer;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{ConnEvent, Gate, Input, Process, Resource, Tag};
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimDuration;
 use crate::history::{ContentHash, Fact, Position, Role, Term};
 use crate::protocols::namenode::edit::Edit;
@@ -118,7 +119,7 @@ pub struct NameNode<S> {
     tail: tailing::TailThread,
     loader: loading::Loader,
     checkpointer: checkpointing::CheckpointThread,
-    calls: BTreeMap<u64, ClientCall>,
+    calls: SmallMap<u64, ClientCall>,
     calls_last: u64,
     /// Calls that hold the namesystem lock and wait for room in the edit queue: at most one.
     blocked: VecDeque<u64>,
@@ -160,7 +161,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             tail: tailing::TailThread::new(),
             loader: loading::Loader::default(),
             checkpointer: checkpointing::CheckpointThread::default(),
-            calls: BTreeMap::new(),
+            calls: SmallMap::new(),
             calls_last: 0,
             blocked: VecDeque::new(),
             sync_thread_wakes: false,

@@ -15,7 +15,7 @@ mod pipeline;
 mod quorum_port;
 mod roles;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::engine::Pings;
@@ -23,6 +23,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::distributions::Latency;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
+use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimDuration;
 use crate::protocols::Outbox;
 use crate::protocols::zab::{self, Link, Peer};
@@ -74,7 +75,7 @@ pub struct ZooKeeperServer {
     options: Arc<ServerOptions>,
     /// None until the process has started and loaded.
     peer: Option<Box<Peer<DataTree>>>,
-    timers: BTreeMap<zab::Timer, Timer>,
+    timers: SmallMap<zab::Timer, Timer>,
     /// Of the role that begins or ends: bind, load, start, shut down.
     stage: Timer,
     serving: Serving,
@@ -101,7 +102,7 @@ impl ZooKeeperServer {
             disk: DiskEnd::default(),
             clients: Clients::default(),
             peer: None,
-            timers: BTreeMap::new(),
+            timers: SmallMap::new(),
             stage: Timer::NONE,
             serving: Serving::Nobody,
             proposed: false,
@@ -121,7 +122,10 @@ impl ZooKeeperServer {
     }
 
     /// The JVM is up: read the volume.
-    fn load(&self, ctx: &mut Ctx<'_>) {
+    fn load(&mut self, ctx: &mut Ctx<'_>) {
+        if self.options.rules.disk.log_synced_at_start {
+            self.sync_old_log(ctx);
+        }
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
         let bytes = files.start_bytes();
         ctx.listen::<super::api::ZkClient>(CLIENT_PORT);
@@ -139,9 +143,6 @@ impl ZooKeeperServer {
         let is_new = ctx.files("snapshot").is_empty() && ctx.files("log").is_empty();
         if is_new {
             self.first_files(&peer, ctx);
-        }
-        if self.options.rules.disk.log_synced_at_start {
-            self.sync_old_log(ctx);
         }
         let server = u8::try_from(self.options.zab.me.0).expect("myid is at most 255");
         let boot_ms = ctx.now().monotonic.as_nanos() / 1_000_000;
