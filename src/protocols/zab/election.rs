@@ -198,6 +198,11 @@ impl Election {
         } else if self.beats(&n.ballot, &self.proposal) {
             self.proposal = n.ballot;
             self.send_all(out);
+        } else if self.rules.election.answers_worse
+            && n.from != self.me
+            && self.beats(&self.proposal, &n.ballot)
+        {
+            self.send(n.from, self.proposal, self.round, out);
         }
         self.recvset.insert(n.from, cast(n, false));
         let mine = Vote {

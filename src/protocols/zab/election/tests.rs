@@ -121,9 +121,21 @@ fn a_better_vote_is_adopted_sent_and_with_ones_own_loop_back_makes_a_quorum() {
 
 #[test]
 fn a_worse_vote_is_tallied_and_not_answered() {
-    let mut stage = Stage::looking();
+    let mut stage = Stage::under(Rules::V3_8_4);
     let effects = stage.hears(looking(2, ballot(1, 4, 2), 1));
     assert_eq!(effects, [Effect::ArmPoll(MS_200)]);
+}
+
+/// 2 still followed when the vote of 1 came, and has dropped it.
+#[test]
+fn the_mended_rules_answer_a_worse_vote_and_no_other() {
+    let mut stage = Stage::looking();
+    assert_eq!(sends(&stage.hears(looking(2, ballot(1, 4, 2), 1))), [(2, 1, 1)]);
+    // Not the same vote, or two would answer each other for ever.
+    assert_eq!(sends(&stage.hears(looking(2, ballot(1, 5, 1), 1))), []);
+    // Nor its own first one, which loops back late.
+    stage.hears(looking(3, ballot(1, 5, 3), 1));
+    assert_eq!(sends(&stage.hears(looking(1, ballot(1, 5, 1), 1))), []);
 }
 
 #[test]

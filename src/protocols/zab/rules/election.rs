@@ -32,6 +32,8 @@ pub struct ElectionRules {
     pub believed: fn(&Votes, Sid, Round, (Sid, Round)) -> bool,
     /// Whether the vote that a server tells to others takes on the epoch that it synced to.
     pub vote_takes_epoch: bool,
+    /// Whether who looks tells its vote to one that has a worse one in the same round.
+    pub answers_worse: bool,
     /// How many ports are dialled at a time.
     pub dials: Dials,
     /// Whether the larger sid dials back a smaller one that called.
@@ -45,9 +47,14 @@ impl ElectionRules {
         agree,
         believed,
         vote_takes_epoch: true,
+        answers_worse: false,
         dials: Dials::AtOnce,
         dials_back: true,
     };
+
+    /// Without the election in which the best vote is not repeated (docs/FINDINGS.md).
+    pub const MENDED: ElectionRules =
+        ElectionRules { answers_worse: true, ..ElectionRules::UPSTREAM };
 }
 
 /// `totalOrderPredicate`: (peerEpoch, zxid, sid), strictly greater. The round is no part of it.

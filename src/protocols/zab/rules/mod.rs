@@ -43,6 +43,7 @@ impl Rules {
     /// As in 3.9.4: history durable, then the epoch, then the acknowledgement. Where that release
     /// is known to go wrong still, the change that was proposed for it (docs/MODELS.md).
     pub const V3_9: Rules = Rules {
+        election: ElectionRules::MENDED,
         leading: LeadingRules::MENDED,
         sync: SyncRules::V3_9,
         disk: DiskRules::MENDED,

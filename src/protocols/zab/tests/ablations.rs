@@ -22,6 +22,7 @@ const FULL_POWER: [Death; 2] = [Blow::Full, Blow::Power];
 fn each_rule_of_zab_is_needed() {
     for (name, ablate, blows, count) in ROWS {
         let mut rules = Rules::V3_9;
+        rules.election.answers_worse = false; // elections go as in the releases that had the bugs
         if count == 1 {
             // For two, see `crashes`.
             assert_eq!(goes_wrong(rules, 5, blows, count), None, "{name}");

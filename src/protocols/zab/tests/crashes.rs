@@ -116,18 +116,18 @@ fn worst(world: &World) -> Option<&'static str> {
 #[test]
 fn any_crash_and_any_two_in_an_election_lose_nothing_where_history_comes_first() {
     let [kill, power, cut] = [Blow::Kill as Death, Blow::Power, Blow::Cut];
-    crashes(Rules::V3_9, 20, 1, kill).must_be(1_702, &[]);
-    crashes(Rules::V3_9, 20, 1, power).must_be(1_769, &[]);
-    crashes(Rules::V3_9, 20, 1, cut).must_be(1_378, &[]);
-    crashes(Rules::V3_9, 2, 2, kill).must_be(13_907, &[]);
-    crashes(Rules::V3_9, 2, 2, power).must_be(13_826, &[]);
-    crashes(Rules::V3_9, 2, 2, cut).must_be(6_285, &[]);
+    crashes(Rules::V3_9, 20, 1, kill).must_be(1_608, &[]);
+    crashes(Rules::V3_9, 20, 1, power).must_be(1_667, &[]);
+    crashes(Rules::V3_9, 20, 1, cut).must_be(1_484, &[]);
+    crashes(Rules::V3_9, 2, 2, kill).must_be(13_794, &[]);
+    crashes(Rules::V3_9, 2, 2, power).must_be(13_877, &[]);
+    crashes(Rules::V3_9, 2, 2, cut).must_be(7_873, &[]);
 }
 
 /// A disk that is full for two seconds: upstream's own exit, where a log cannot be cut.
 #[test]
 fn no_full_disk_loses_anything_where_history_comes_first() {
-    crashes(Rules::V3_9, 3, 1, Blow::Full).must_be(1_271, &[(EXITS, 15)]);
+    crashes(Rules::V3_9, 3, 1, Blow::Full).must_be(1_789, &[(EXITS, 18)]);
 }
 
 /// The release itself is not safe: the epoch is on disk before the history that it stands for, a

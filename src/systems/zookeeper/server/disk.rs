@@ -95,10 +95,10 @@ impl ZooKeeperServer {
         }
     }
 
-    /// The device does it before anything that is asked of it later.
+    /// Before the volume is read, which waits for it: an append to a new file waits for nobody.
     pub(super) fn sync_old_log(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(last) = ctx.files("log").last() {
-            let tag = self.disk.begin(None, Vec::new());
+            let tag = self.disk.begin_sync(*last, (None, Vec::new()));
             ctx.sync(*last, tag);
         }
     }
