@@ -30,6 +30,8 @@ pub enum Difficulty {
     F2,
     /// Three or more, or two recoveries in a row.
     F3,
+    /// It breaks nothing alone: it takes away a guard against other mistakes.
+    Amplifier,
 }
 
 impl Difficulty {
@@ -40,6 +42,7 @@ impl Difficulty {
             Difficulty::F1 => "F1",
             Difficulty::F2 => "F2",
             Difficulty::F3 => "F3",
+            Difficulty::Amplifier => "n/a",
         }
     }
 }

@@ -92,7 +92,7 @@ pub const BUGS: [Bug<Rules>; 13] = [
     Bug {
         name: "HDFS-3863",
         entry: "H07",
-        difficulty: Difficulty::F2,
+        difficulty: Difficulty::Amplifier,
         meaning: "journals are not told what was committed, so nobody objects to a recovery that \
                   drops it",
         plant: |rules| rules.writer.tells_commits = false,

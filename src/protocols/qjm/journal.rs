@@ -322,6 +322,7 @@ impl<E: Clone> Journal<E> {
             }
         };
 
+        out.invariant("model/qjm-batch-in-its-segment", segment == batch.place.segment);
         let first = batch.place.first;
         let count = batch.edits.len() as u64;
         let last = first.last_of(count).expect("the batch is not empty");

@@ -195,6 +195,8 @@ impl<E: Clone> Journal<E> {
         let start = segment.start;
         self.accepted.insert(start, accepted);
         if let Some(edits) = downloaded {
+            let is_open = self.open.is_some_and(|open| open.start == start);
+            out.invariant("model/qjm-replaces-no-open-file", !is_open);
             self.downloads.remove(&(start, epoch));
             self.segments.put(LogFile { start, edits, in_progress: true });
             out.ask(Ask::TakeDownload { start, epoch });

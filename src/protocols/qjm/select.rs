@@ -26,6 +26,9 @@ pub struct ReaderRules {
     pub compares_edits: bool,
     /// Whether the first edit of a segment in progress must be durable, too, to be read as such.
     pub minds_first: bool,
+    /// Whether a copy in progress is passed over that reaches into a later segment: its journal has
+    /// missed the recovery that dropped its end.
+    pub minds_later: bool,
 }
 
 impl ReaderRules {
@@ -35,12 +38,13 @@ impl ReaderRules {
         ends_at_commit: |wanted, segment| wanted.in_progress_ok && segment.in_progress,
         compares_edits: false,
         minds_first: false,
+        minds_later: false,
     };
 
     /// Without what 3.4.1 is known to do wrong (docs/FINDINGS.md).
     #[must_use]
     pub const fn mended(self) -> ReaderRules {
-        ReaderRules { compares_edits: true, minds_first: true, ..self }
+        ReaderRules { compares_edits: true, minds_first: true, minds_later: true, ..self }
     }
 }
 
@@ -323,6 +327,12 @@ fn merge<'a>(
             all.push((segment, logger));
         }
     }
+    if wanted.only_durable && wanted.in_progress_ok && rules.minds_later {
+        let starts: Vec<TxId> = all.iter().map(|(segment, _)| segment.start).collect();
+        let overlaps =
+            |one: &SegmentState| starts.iter().any(|at| one.start < *at && *at <= one.end);
+        all.retain(|(segment, _)| !(segment.in_progress && overlaps(segment)));
+    }
     all.sort_by_key(|(segment, logger)| {
         (segment.start, segment.in_progress, std::cmp::Reverse(segment.end), *logger)
     });
@@ -393,6 +403,21 @@ mod tests {
             merge([(LoggerId(0), &manifest)].into_iter(), &FROM_1, &rules).len()
         };
         assert_eq!([ReaderRules::HONEST, ReaderRules::HONEST.mended()].map(found), [1, 0]);
+    }
+
+    /// docs/FINDINGS.md: journal 0 has missed the recovery that ended the first segment at 3.
+    #[test]
+    fn the_dropped_end_of_an_old_segment_is_read_first_but_in_the_mended_profile() {
+        let open = |start, end| Manifest {
+            segments: vec![SegmentState { start: TxId(start), end: TxId(end), in_progress: true }],
+            committed: Some(TxId(6)),
+        };
+        let (stale, fresh) = (open(1, 4), open(4, 6));
+        let first = |rules: ReaderRules| {
+            let manifests = [(LoggerId(0), &stale), (LoggerId(1), &fresh)].into_iter();
+            merge(manifests, &Wanted { from: TxId(4), ..FROM_1 }, &rules)[0].start.0
+        };
+        assert_eq!([ReaderRules::HONEST, ReaderRules::HONEST.mended()].map(first), [1, 4]);
     }
 
     /// docs/FINDINGS.md: the first two hold other edits at the third place.

@@ -14,6 +14,10 @@ use super::super::{Call, Epoch, Reply, SegmentState, TxId};
 use super::NAMESPACE;
 use crate::protocols::Outbox;
 
+/// Invariants that planted bugs break on their way: a schedule goes on, to show what comes of it.
+const JUDGED_LATER: [&str; 2] =
+    ["model/qjm-batch-in-its-segment", "model/qjm-replaces-no-open-file"];
+
 /// A log file in progress, and how many of its edits a power loss spares.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Written {
@@ -175,7 +179,7 @@ impl Node {
         loop {
             let mut out = Outbox::default();
             self.journal.step(input, &mut out);
-            assert_eq!(out.broken, [""; 0]);
+            assert!(out.broken.iter().all(|name| JUDGED_LATER.contains(name)), "{:?}", out.broken);
             input = Input::Stored { ok: true };
             for ask in out.effects {
                 if writes_left == Some(0) {

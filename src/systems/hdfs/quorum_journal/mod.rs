@@ -20,6 +20,7 @@ use crate::history::{Fact, Term};
 use crate::protocols::Outbox;
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::channel::{Failure, IpcFailure};
+use crate::protocols::qjm::recovery::Assertion;
 use crate::protocols::qjm::select::{self, Selection, Selector, Stream, Wanted};
 use crate::protocols::qjm::writer::{self, Outcome, QuorumFailure, Step, Writer};
 use crate::protocols::qjm::{Answer, Call, Epoch, LoggerId, TxId};
@@ -539,7 +540,12 @@ fn note_outcome(outcome: &Outcome, ctx: &mut Ctx<'_>) {
             let why = match failure {
                 QuorumFailure::TimedOut => 0,
                 QuorumFailure::TooManyFailures { .. } => 1,
-                QuorumFailure::Assertion(_) => 2,
+                QuorumFailure::Assertion(assertion) => {
+                    // That one is a guard against disks that have forgotten, and meant to go off.
+                    let is_meant = matches!(assertion, Assertion::WouldDropCommitted { .. });
+                    ctx.invariant("model/qjm-recovery-meets-no-assertion", is_meant);
+                    2
+                }
             };
             (marks::QUORUM_LOST, [why, 0, 0, 0])
         }
