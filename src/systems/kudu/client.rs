@@ -32,8 +32,11 @@ pub(super) struct UpsertClient {
     /// Which thread writes what.
     doing: BTreeMap<u64, (usize, Operation)>,
     acknowledged: BTreeSet<OpId>,
-    /// Which tablet the audit reads; none: there is none.
-    reads: Option<Tablet>,
+    /// Which tablet the audit reads, from which key; none: there is none.
+    reads: Option<(Tablet, u64)>,
+    /// Whose leader has taken a write of the audit. One that was deposed answers scans, but no
+    /// majority lets it write.
+    believed: Option<Tablet>,
     present: u64,
     absent: u64,
 }
@@ -53,6 +56,7 @@ impl UpsertClient {
             doing: BTreeMap::new(),
             acknowledged: BTreeSet::new(),
             reads: None,
+            believed: None,
             present: 0,
             absent: 0,
         }
@@ -91,7 +95,7 @@ impl UpsertClient {
     /// Reads on in a tablet from a key.
     fn read_page(&mut self, tablet: Tablet, from: u64, ctx: &mut Ctx<'_>) {
         if tablet <= self.tablets {
-            self.reads = Some(tablet);
+            self.reads = Some((tablet, from));
             self.kudu.begin(AUDIT | from, TabletRequest::Scan(tablet, from), ctx);
         } else {
             self.end_audit(ctx);
@@ -99,31 +103,43 @@ impl UpsertClient {
     }
 
     fn on_page(&mut self, done: Done, ctx: &mut Ctx<'_>) {
-        let Some(tablet) = self.reads.take() else { return };
+        let Some((tablet, from)) = self.reads.take() else { return };
         let first = u64::from(ctx.me().0) << COUNT_BITS;
-        let Done::Answered(TabletResponse::Rows(rows)) = done else {
-            return self.read_page(tablet + 1, first, ctx); // what it holds is not read
-        };
         let end = first + (1 << COUNT_BITS);
+        let rows = match done {
+            Done::Answered(TabletResponse::Rows(rows)) => rows,
+            Done::Answered(TabletResponse::Written) => {
+                self.believed = Some(tablet);
+                return self.read_page(tablet, from, ctx);
+            }
+            // What it holds is not read.
+            Done::Answered(_) | Done::TimedOut(_) => return self.read_page(tablet + 1, first, ctx),
+        };
         let last = rows.last().map(|(key, _)| *key).filter(|key| PAGE <= rows.len() && *key < end);
-        let reached = last.map_or(end, |last| last + 1);
-        self.compare(tablet, &rows, reached, ctx);
+        let found = self.compare(tablet, &rows, last.map_or(end, |last| last + 1));
+        if self.believed != Some(tablet) && found.iter().any(|(_, present)| !present) {
+            self.reads = Some((tablet, from));
+            let spare = (end - 1, 0); // no operation has that number
+            return self.kudu.begin(AUDIT | spare.0, TabletRequest::Write(tablet, spare), ctx);
+        }
+        for (op, present) in found {
+            self.acknowledged.remove(&op);
+            self.present += u64::from(present);
+            self.absent += u64::from(!present);
+            ctx.note(Fact::Audited { service: self.service, op, present });
+        }
         match last {
             Some(last) => self.read_page(tablet, last + 1, ctx),
             None => self.read_page(tablet + 1, first, ctx),
         }
     }
 
-    fn compare(&mut self, tablet: Tablet, rows: &[Row], reached: u64, ctx: &mut Ctx<'_>) {
+    /// Whether each row that belongs on a page, which ends before `reached`, is there.
+    fn compare(&self, tablet: Tablet, rows: &[Row], reached: u64) -> Vec<(OpId, bool)> {
         let looked_for = self.acknowledged.range(..OpId(reached));
         let here = looked_for.filter(|op| self.tablet_of(**op) == tablet);
-        for op in here.copied().collect::<Vec<_>>() {
-            self.acknowledged.remove(&op);
-            let present = rows.binary_search(&(op.0, Operations::content_of(op).0)).is_ok();
-            self.present += u64::from(present);
-            self.absent += u64::from(!present);
-            ctx.note(Fact::Audited { service: self.service, op, present });
-        }
+        let is_there = |op: OpId| rows.binary_search(&(op.0, Operations::content_of(op).0)).is_ok();
+        here.map(|op| (*op, is_there(*op))).collect()
     }
 
     fn end_audit(&mut self, ctx: &mut Ctx<'_>) {

@@ -272,6 +272,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "scenarios/cases/kudu/power-lost-everywhere.toml",
     },
     Ablation {
+        of: "kudu: audit",
+        dropped: "whoever answers a scan is believed",
+        file: "src/systems/kudu/client.rs",
+        at: "if «self.believed != Some(tablet)» &&",
+        instead: "false",
+        test: "scenarios/cases/kudu/deposed-leader-and-the-audit.toml",
+    },
+    Ablation {
         of: "kudu: tablet copy",
         dropped: "a new replica fetches no copy",
         file: "src/systems/kudu/tserver.rs",
