@@ -18,7 +18,7 @@ use super::plan::PlanReader;
 use super::said::{Said, said_in};
 use super::settings::{Unused, read_settings};
 use super::shape::Shape;
-use super::source::{FileReader, read_tree};
+use super::source::{FileReader, SET, read_tree};
 use super::topology::Builder;
 use super::tree::{Node, Value};
 use super::vocabulary::Vocabulary;
@@ -62,6 +62,13 @@ pub fn load(
     let stem = stem.rsplit_once('.').map_or(stem, |(stem, _)| stem);
     let (document, unused) =
         read_root(&root, stem, words).map_err(|wrong| sources.complaint(wrong))?;
+    // A file has many keys beside ours. Who sets one by hand wants to see what it does.
+    if let Some(Unused { key, place }) =
+        unused.iter().find(|one| sources.name(one.place.source) == SET)
+    {
+        let claim = format!("no model reads \"{}\": it would change nothing", shortened(key));
+        return Err(sources.complaint(Wrong::at(*place, claim).hint("see `hadr list keys`")));
+    }
     let unused = unused
         .iter()
         .map(|Unused { key, place }| {

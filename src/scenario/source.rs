@@ -8,6 +8,9 @@ use super::complaint::{Complaint, Place, Sources, Wrong};
 use super::json::read_json;
 use super::tree::{Entry, Node, Table, Value, read_set_value, read_toml};
 
+/// What is set on the command line stands in a source of this name.
+pub(super) const SET: &str = "--set";
+
 /// Reads files. Only `cli` has one that touches the disk.
 pub trait FileReader {
     /// The whole content of a file.
@@ -36,7 +39,7 @@ pub fn read_tree(
 ) -> Result<Node, Complaint> {
     let mut root = read_file(path, reader, sources, 0)?;
     for set in sets {
-        let source = sources.add("--set", set);
+        let source = sources.add(SET, set);
         match of_file(set) {
             Some((path, file)) => {
                 lay_part(&mut root, &steps(path), (file, source), reader, sources)?

@@ -160,3 +160,12 @@ fn the_jobs_that_can_be_copied_use_flags_and_files_that_there_are() {
         }
     }
 }
+
+#[test]
+fn a_key_that_is_set_by_hand_and_read_by_nobody_is_refused() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{ENSEMBLE}admin.serverPort = 8080\n"));
+    assert_eq!(outcome(&["run", &design]).2, 0, "in a file there are many such");
+    let (_, why, status) = outcome(&["run", &design, "--set", "config.zookeeper.no.such.key=1"]);
+    assert!(status == 2 && why.contains("no model reads \"no.such.key\""), "{why}");
+}
