@@ -7,12 +7,15 @@
 
 use std::collections::BTreeSet;
 
-use super::id::ProcessId;
+use super::id::{InterfaceId, ProcessId};
 use super::net::Between;
 use super::process::{Conn, Slot, Turn};
 use super::slab::Slabs;
 use super::time::{SimDuration, SimTime};
 use super::trigger::MarkHit;
+
+/// In place of a kind: whatever is said.
+pub const ANY_MESSAGE: &str = "any";
 
 /// What becomes of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +38,8 @@ impl Mishap {
 /// For which messages somebody lies in wait.
 #[derive(Clone, Debug)]
 pub struct Interception {
-    /// Interface and kind, as a census names them: `HAServiceProtocol.transitionToStandby`.
+    /// Interface and kind, as a census names them: `HAServiceProtocol.transitionToStandby`; or
+    /// [`ANY_MESSAGE`].
     pub message: String,
     /// Not for the message itself but for the answer to it.
     pub answer: bool,
@@ -43,6 +47,9 @@ pub struct Interception {
     pub between: Between<ProcessId>,
     /// Only for the n-th from now, 1 the next; `None`: for each.
     pub nth: Option<u32>,
+    /// Behind the n-th, for so many more that its sender says to the same receiver over that
+    /// interface, of whatever kind.
+    pub more: u32,
     /// What becomes of it.
     pub mishap: Mishap,
 }
@@ -54,7 +61,12 @@ struct Armed {
     seen: u32,
     /// Questions whose answers are meant: at which end of a connection, and their numbers.
     asked: BTreeSet<(Conn, u32)>,
+    /// Where the n-th was caught.
+    burst: Option<Way>,
 }
+
+/// From whom to whom, over what.
+type Way = (ProcessId, ProcessId, InterfaceId);
 
 /// Those of a world.
 #[derive(Clone, Default)]
@@ -69,7 +81,7 @@ impl Interceptions {
     }
 
     pub(super) fn arm(&mut self, number: u32, what: Interception) {
-        self.armed.push(Armed { number, what, seen: 0, asked: BTreeSet::new() });
+        self.armed.push(Armed { number, what, seen: 0, asked: BTreeSet::new(), burst: None });
     }
 
     pub(super) fn end(&mut self, number: u32) {
@@ -84,34 +96,44 @@ impl Interceptions {
         (message, slabs): (Slot, &Slabs),
         (now, hits): (SimTime, &mut Vec<MarkHit>),
     ) -> Option<Mishap> {
-        let name = format!("{}.{}", slabs.name(message.interface), slabs.kind(message));
-        let turn = slabs.turn(message);
+        let name = (slabs.name(message.interface), slabs.kind(message));
+        let (turn, way) = (slabs.turn(message), (from, to, message.interface));
         let mut met = None;
         self.armed.retain_mut(|armed| {
-            if !armed.is_meant(conn, &name, turn) || !armed.what.between.covers(from, to) {
-                return true;
-            }
-            armed.seen += 1;
             let Interception { nth, mishap, .. } = armed.what;
-            if nth.is_some_and(|nth| nth != armed.seen) {
-                return true;
+            if let Some(burst) = armed.burst {
+                if burst != way {
+                    return true;
+                }
+                armed.what.more -= 1;
+            } else {
+                if !armed.is_meant(conn, name, turn) || !armed.what.between.covers(from, to) {
+                    return true;
+                }
+                armed.seen += 1;
+                if nth.is_some_and(|nth| nth != armed.seen) {
+                    return true;
+                }
+                if nth.is_some() || armed.seen == 1 {
+                    hits.push(MarkHit { trigger: armed.number, at: now, process: from });
+                }
+                armed.burst = nth.and(Some(way));
             }
             met = Some(met.map_or(mishap, |other| mishap.and(other)));
-            if nth.is_some() || armed.seen == 1 {
-                hits.push(MarkHit { trigger: armed.number, at: now, process: from });
-            }
-            nth.is_none()
+            nth.is_none() || 0 < armed.what.more
         });
         met
     }
 }
 
 impl Armed {
-    fn is_meant(&mut self, conn: Conn, name: &str, turn: Option<Turn>) -> bool {
+    fn is_meant(&mut self, conn: Conn, name: (&str, &str), turn: Option<Turn>) -> bool {
+        let kind = self.what.message.strip_prefix(name.0).and_then(|rest| rest.strip_prefix('.'));
+        let is_named = kind == Some(name.1) || self.what.message == ANY_MESSAGE;
         match turn {
-            _ if !self.what.answer => name == self.what.message,
+            _ if !self.what.answer => is_named,
             Some(Turn::Asks(number)) => {
-                if name == self.what.message {
+                if is_named {
                     self.asked.insert((conn.peer(), number));
                 }
                 false

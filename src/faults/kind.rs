@@ -63,6 +63,8 @@ pub enum Kind {
         reach: Reach,
         /// Only the n-th, counted from 1: an act without end; else each.
         nth: Option<u32>,
+        /// So many more behind the n-th that go the same way, of whatever kind.
+        more: u32,
         /// What becomes of it.
         mishap: Mishap,
     },

@@ -7,7 +7,7 @@
 use super::kind::{Backup, Device, Kind, Part, Shape};
 use super::plan::{End, Group};
 use crate::engine::impair::Impairment;
-use crate::engine::intercept::Mishap;
+use crate::engine::intercept::{ANY_MESSAGE, Mishap};
 
 impl Group {
     /// As printed: `active-namenode`, `host h1`.
@@ -45,7 +45,9 @@ impl Kind {
             Kind::Partition(Shape::Bridge) => "fall apart into halves with a bridge",
             Kind::Partition(Shape::Ring) => "see only their neighbours in a ring",
             Kind::Impair { by, .. } => &ailment(by),
-            Kind::Intercept { message, part, mishap, .. } => &accident(message, *part, *mishap),
+            Kind::Intercept { message, part, more, mishap, .. } => {
+                &accident((message, *part), *more, *mishap)
+            }
             Kind::Slow { device: Device::Cpu, times } => &format!("works {times} times slower"),
             Kind::Slow { device: Device::Disk, times } => {
                 &format!("has a disk {times} times slower")
@@ -113,13 +115,19 @@ fn ailment(by: &Impairment) -> String {
     }
 }
 
-fn accident(message: &str, part: Part, mishap: Mishap) -> String {
+fn accident((message, part): (&str, Part), more: u32, mishap: Mishap) -> String {
+    let message = if message == ANY_MESSAGE { "a message" } else { message };
     let what = match part {
         Part::Request => message.to_string(),
         Part::Reply => format!("the reply to {message}"),
     };
+    let behind = match more {
+        0 => String::new(),
+        1 => ", and the next one behind it".to_string(),
+        _ => format!(", and the next {more} behind it"),
+    };
     match mishap {
-        Mishap::Late(by) => format!("{what} comes {by} s late"),
-        Mishap::Reset => format!("{what} is lost with its connection"),
+        Mishap::Late(by) => format!("{what} comes {by} s late{behind}"),
+        Mishap::Reset => format!("{what} is lost with its connection{behind}"),
     }
 }

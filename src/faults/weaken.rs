@@ -66,12 +66,13 @@ impl Kind {
         match self {
             Kind::PowerLoss | Kind::DiskWipe { .. } | Kind::DiskCorrupt { .. } => vec![Kind::Kill],
             Kind::Swizzle { reach, .. } => vec![Kind::Cut(reach.clone())],
-            Kind::Intercept { message, part, reach, nth, mishap } => {
-                let with = |nth, mishap| Kind::Intercept {
+            Kind::Intercept { message, part, reach, nth, more, mishap } => {
+                let with = |nth, more, mishap| Kind::Intercept {
                     message: message.clone(),
                     part: *part,
                     reach: reach.clone(),
                     nth,
+                    more,
                     mishap,
                 };
                 let sooner = match mishap {
@@ -79,9 +80,11 @@ impl Kind {
                     Mishap::Reset => Vec::new(),
                 };
                 let sooner = sooner.into_iter().filter(|by| !by.is_zero());
-                let sooner = sooner.map(|by| with(*nth, Mishap::Late(by)));
-                let fewer = nth.map_or(vec![1], counts).into_iter();
-                fewer.map(|nth| with(Some(nth), *mishap)).chain(sooner).collect()
+                let sooner = sooner.map(|by| with(*nth, *more, Mishap::Late(by)));
+                let fewer = counts(more + 1).into_iter().map(|all| with(*nth, all - 1, *mishap));
+                let earlier = nth.map_or(vec![1], counts).into_iter();
+                let earlier = earlier.map(|nth| with(Some(nth), *more, *mishap));
+                fewer.chain(earlier).chain(sooner).collect()
             }
             Kind::Freeze => vec![Kind::Stop],
             Kind::NewAddress => vec![Kind::Silence],

@@ -63,6 +63,17 @@ pub struct Step {
     pub nth: u32,
     /// By whom.
     pub by: ProcessId,
+    /// What was wrong then.
+    pub strain: Strain,
+}
+
+/// What makes a step more of a risk than it is on other days.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Strain {
+    /// Who takes it keeps a copy of a log, and lacks entries that were acknowledged.
+    lags: bool,
+    /// Somebody is dead.
+    short_handed: bool,
 }
 
 /// When a run first showed a feature.
@@ -90,6 +101,9 @@ pub struct Behaviour {
     /// How many hold each role.
     holders: [u8; Role::ALL.len()],
     logs: BTreeMap<ResourceName, Log>,
+    /// By process: the last entry that it stored.
+    stored: Vec<Option<(ResourceName, Position)>>,
+    dead: BTreeSet<ProcessId>,
     seen: Box<[u64]>,
     first: Vec<Sighting>,
     after: Option<&'static str>,
@@ -114,6 +128,8 @@ impl Behaviour {
         Behaviour {
             last: vec![0; roles.len()],
             scars: vec![0; roles.len()],
+            stored: vec![None; roles.len()],
+            dead: BTreeSet::new(),
             roles: roles.into(),
             marks: Arc::new(registry.marks().map(|spec| (spec.mark(), *spec)).collect()),
             holders: [0; Role::ALL.len()],
@@ -184,13 +200,22 @@ impl Behaviour {
     pub(super) fn passed(&mut self, at: SimTime, by: ProcessId, mark: Mark) {
         let passages = self.passages.entry(mark).or_default();
         *passages += 1;
+        let nth = *passages;
         if let Some(spec) = self.marks.get(&mark) {
             self.after = spec.ends_phase.or(self.after);
-            if *passages <= RARE {
-                self.steps.push(Step { mark: spec.name, at, nth: *passages, by });
+            if nth <= RARE {
+                self.steps.push(Step { mark: spec.name, at, nth, by, strain: self.strain(by) });
             }
         }
         self.step(at, by, mark.0);
+    }
+
+    fn strain(&self, by: ProcessId) -> Strain {
+        let is_behind = |(resource, position): (ResourceName, Position)| {
+            self.logs.get(&resource).is_some_and(|log| position < log.acknowledged)
+        };
+        let lags = self.stored[by.index()].is_some_and(is_behind);
+        Strain { lags, short_handed: !self.dead.is_empty() }
     }
 
     /// A fault of this kind struck these.
@@ -231,8 +256,12 @@ impl Behaviour {
             Fact::CopyPromoted { .. } => self.step(at, by, 51),
             Fact::Promised { .. } => self.step(at, by, 52),
             Fact::Restored { .. } => self.step(at, by, 53),
-            Fact::Started { .. } => self.step(at, by, 54),
+            Fact::Started { .. } => {
+                self.dead.remove(&by);
+                self.step(at, by, 54);
+            }
             Fact::Died { by_itself } => {
+                self.dead.insert(by);
                 self.scars[by.index()] = self.last[by.index()];
                 self.step(at, by, 55 + u64::from(by_itself));
             }
@@ -245,6 +274,7 @@ impl Behaviour {
                 log.acknowledged = log.acknowledged.max(position);
             }
             Fact::Durable { resource, term, position, .. } => {
+                self.stored[by.index()] = Some((resource, position));
                 self.entry(at, (by, 2), resource, (term, position));
             }
             Fact::Applied { resource, term, position, .. } => {

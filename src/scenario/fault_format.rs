@@ -110,7 +110,11 @@ pub(super) const FAULT: &[Field] = &[
     ),
     Field::may("jitter", Shape::Span, "delay: and up to so much more, drawn; 0s"),
     Field::may("bandwidth", BANDWIDTH, "throttle: bytes a second, each way"),
-    Field::may("message", Shape::Name(Names::Message), "message-late, message-lost: which kind"),
+    Field::may(
+        "message",
+        Shape::Name(Names::Message),
+        "message-late, message-lost: which kind, or any",
+    ),
     Field::may(
         "part",
         Shape::OneOf(&["request", "reply"]),
@@ -120,6 +124,11 @@ pub(super) const FAULT: &[Field] = &[
         "nth",
         Shape::Count,
         "message-late, message-lost: only that one, and then there is no end; each",
+    ),
+    Field::may(
+        "more",
+        Shape::Count,
+        "message-late, message-lost: and so many of any kind that go its way behind the nth; 0",
     ),
     Field::may(
         "files",

@@ -34,8 +34,8 @@ fn own_fields(kind: &str) -> &'static [&'static str] {
         "loss" | "duplication" => &["share", "from", "except", "direction"],
         "delay" => &["by", "jitter", "from", "except", "direction"],
         "throttle" => &["bandwidth", "from", "except", "direction"],
-        "message-late" => &["message", "by", "part", "nth", "from", "except", "direction"],
-        "message-lost" => &["message", "part", "nth", "from", "except", "direction"],
+        "message-late" => &["message", "by", "part", "nth", "more", "from", "except", "direction"],
+        "message-lost" => &["message", "part", "nth", "more", "from", "except", "direction"],
         "cpu-slow" | "disk-slow" => &["times"],
         "disk-wipe" => &["files"],
         "disk-corrupt" => &["records"],
@@ -113,6 +113,10 @@ impl PlanReader<'_> {
             "message-late" | "message-lost" => {
                 let message = needed("message", "message = \"HAServiceProtocol.monitorHealth\"")?;
                 let nth = fields.node("nth").map(|_| fields.count_in("nth", 1, 1..=1_000_000));
+                let more = fields.count_in("more", 0, 0..=1_000_000)?;
+                if 0 < more {
+                    needed("nth", "nth = 1")?;
+                }
                 let mishap = match name {
                     "message-late" => Mishap::Late(late_by(needed("by", "by = \"30s\"")?)?),
                     _ => Mishap::Reset,
@@ -126,6 +130,7 @@ impl PlanReader<'_> {
                     },
                     reach: self.reach(fields)?,
                     nth: nth.transpose()?,
+                    more,
                     mishap,
                 }
             }

@@ -8,6 +8,7 @@ use super::complaint::{Wrong, shortened};
 use super::tree::{Node, Value};
 use super::vocabulary::Vocabulary;
 use crate::engine::config::parse_span;
+use crate::engine::intercept::ANY_MESSAGE;
 use crate::engine::time::SimDuration;
 
 /// Longer spans are refused, so that no sum of a few can overflow a run's clock.
@@ -123,7 +124,9 @@ impl Names {
             Names::Role => words.roles.iter().map(|role| role.name).collect(),
             Names::Mark => words.marks.iter().map(|mark| mark.name).collect(),
             Names::Note => words.notes.iter().map(|note| note.name).collect(),
-            Names::Message => words.messages.iter().map(String::as_str).collect(),
+            Names::Message => {
+                words.messages.iter().map(String::as_str).chain([ANY_MESSAGE]).collect()
+            }
             Names::Service => words.services.iter().map(|service| service.name).collect(),
             Names::Command => words.commands.iter().map(|command| command.name).collect(),
             Names::Plant => words.plants.iter().map(|plant| plant.name).collect(),

@@ -137,12 +137,13 @@ fn of_kind(kind: &Kind) -> Fields {
             fields.extend(ailment(by));
             fields
         }
-        Kind::Intercept { message, part, reach, nth, mishap } => {
+        Kind::Intercept { message, part, reach, nth, more, mishap } => {
             let mut fields = vec![("message", text(message))];
             if *part == Part::Reply {
                 fields.push(("part", text("reply")));
             }
             fields.extend(nth.map(|nth| ("nth", nth.to_string())));
+            fields.extend((0 < *more).then(|| ("more", more.to_string())));
             if let Mishap::Late(by) = mishap {
                 fields.push(("by", span(*by)));
             }

@@ -125,7 +125,7 @@ fn a_search_finds_nothing_wrong_with_the_controller_in_rust() {
 fn a_controller_of_ones_own_leads_real_namenodes_and_its_planted_bug_is_found() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_zkfc.toml");
-    let fuzz = hadr::fuzz::Fuzz::of(path).with(my_zkfc::MINE).findings_in(folder.path()).root(9);
+    let fuzz = hadr::fuzz::Fuzz::of(path).with(my_zkfc::MINE).findings_in(folder.path()).root(0);
     assert_eq!(fuzz.clone().runs(128).check(), Ok(()));
     let found = fuzz.plant("not-my-lock").runs(128).check().expect_err("nobody is active");
     let hadr::fuzz::Finding::Broken { property, .. } = found else { panic!("{found}") };
@@ -141,7 +141,7 @@ fn a_controller_in_python_is_run_and_its_bug_is_found() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/python.toml");
     let fuzz = hadr::fuzz::Fuzz::of(path).with(my_controller::MINE).findings_in(folder.path());
-    let found = fuzz.root(2).runs(4).check().expect_err("it does not wait for the keeper");
+    let found = fuzz.root(4).runs(4).check().expect_err("it does not wait for the keeper");
     let hadr::fuzz::Finding::Broken { property, .. } = found else { panic!("{found}") };
     assert_eq!(property, "audit/acked-writes-survive");
 }

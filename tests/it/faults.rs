@@ -177,6 +177,9 @@ fn a_single_message_is_late_or_lost_and_who_waited_in_vain_says_so() {
     let writes = &lost.services[0].measure;
     assert!(0 < writes.unknown + writes.failed, "{writes:?}");
     assert!(lost.gaps.is_empty(), "{:?}", lost.gaps);
+    assert_eq!(lost.faults[0].target, "zk1");
+    let any = run(&fault("message-lost", "zk1", "at = \"5s\"\nmessage = \"any\"\nnth = 1"));
+    assert!(any.faults[0].at.is_some() && any.faults[0].at < lost.faults[0].at);
     let vain = with("message-lost", "setWatches\"\nfor = \"20s\"");
     assert_eq!((vain.faults[0].at, vain.gaps.len()), (None, 1), "{:?}", vain.gaps);
 }

@@ -12,8 +12,8 @@ use std::sync::atomic::AtomicBool;
 use hadr::campaign::fuzz::{Search, Searched};
 use hadr::campaign::pool::Pool;
 use hadr::engine::time::SimDuration;
-use hadr::faults::Fault;
-use hadr::faults::draw::{Drawer, Palette, looked_after};
+use hadr::faults::draw::{Drawer, Moment, Palette, looked_after};
+use hadr::faults::{End, Fault, Group, Kind};
 use hadr::oracle::Violation;
 use hadr::runner::{Session, Watch};
 use hadr::scenario::model::Finding;
@@ -263,4 +263,78 @@ fn an_fsync_that_failed_is_made_up_for_before_the_power_goes() {
     let sets = ["run.jitter=0s", "sizes.zk-commit-log=0", faults];
     let case = Case::load("../fuzz/zookeeper", &sets).expect("a committed scenario");
     assert_eq!(case.run(256).violations, []);
+}
+
+/// The properties that break under a plan that was written from a bug's report, with one of so
+/// many seeds. Without the plant none does.
+fn broken_by(plan: &[String], (design, plant): (&str, &str), seeds: u64) -> Vec<&'static str> {
+    let design = Design::of(design);
+    let honest = design.with(&["run.jitter=0s".to_string(), format!("fault=[{}]", plan.join(","))]);
+    let planted = Arc::new(Scenario { plants: vec![plant.to_string()], ..(*honest).clone() });
+    let broken = |scenario: &Arc<Scenario>| -> Vec<&'static str> {
+        let run = |seed| {
+            let session =
+                Session::open(scenario.clone(), design.registry.clone(), seed, Watch::default());
+            session.expect("it can be built").finish().violations
+        };
+        (0..seeds).flat_map(run).map(|violation| violation.property).collect()
+    };
+    assert_eq!(broken(&honest), [""; 0], "without {plant}");
+    broken(&planted)
+}
+
+/// Of the quorum journal's calls of a kind, from a moment on.
+fn lost(message: &str, when: &str, (nth, more): (u32, u32)) -> String {
+    let which = format!("message=\"QJournalProtocol.{message}\",nth={nth},more={more}");
+    format!("{{kind=\"message-lost\",target=\"everything\",give_up=\"30s\",{which},{when}}}")
+}
+
+#[test]
+fn a_journal_that_misses_a_whole_roll_takes_nothing_into_the_old_segment() {
+    let broken = |more| {
+        let plan = [lost("finalizeLogSegment", "at=\"1s\"", (1, more))];
+        broken_by(&plan, ("hdfs-ha-busy", "HDFS-3797"), 1)
+    };
+    assert!(broken(1).contains(&"model/qjm-batch-in-its-segment"));
+    assert!(broken(0).is_empty(), "it hears of the next segment");
+}
+
+#[test]
+fn a_journal_that_is_late_for_a_recovery_closes_its_file_first() {
+    let plan = [
+        lost("journal", "at=\"6s\"", (1, 0)),
+        "{kind=\"kill\",target=\"active-namenode\",at=\"12s\",for=\"20s\"}".to_string(),
+        lost("newEpoch", "at=\"12s\"", (1, 1)),
+    ];
+    let broken = broken_by(&plan, ("hdfs-ha-busy", "HDFS-3914"), 4);
+    assert!(broken.contains(&"model/qjm-replaces-no-open-file"), "{broken:?}");
+}
+
+#[test]
+fn a_segment_that_one_journal_has_may_vanish_in_a_recovery() {
+    let rolled = "on={mark=\"qjm/start-segment:sent\"}";
+    let plan = [
+        lost("journal", rolled, (2, 0)),
+        lost("journal", rolled, (3, 0)),
+        lost("prepareRecovery", "at=\"1s\"", (1, 0)),
+        "{kind=\"supervise\",target=\"everything\",at=\"1s\",until=\"never\"}".to_string(),
+    ];
+    let broken = broken_by(&plan, ("hdfs-ha-busy", "HDFS-3799"), 4);
+    assert!(broken.contains(&"model/qjm-recovery-meets-no-assertion"), "{broken:?}");
+}
+
+#[test]
+fn a_blackout_at_a_step_has_a_straggler_who_comes_back_last() {
+    let design = Design::of("zookeeper");
+    let palette = design.with(&[]).palette(&design.words);
+    let step = Moment { at: SimDuration::from_secs(5), by: Group::Process("zk1".to_string()) };
+    let plans = (0..400).map(|nth| Drawer::new(&palette, 7, nth).plan_against(&[], &step));
+    let plans: Vec<Vec<Fault>> = plans.filter(|plan| plan[0].name == "straggler 1").collect();
+    assert!((70..130).contains(&plans.len()), "{} of 400", plans.len());
+    for plan in plans {
+        // One that is only killed would be back before the others have booted.
+        assert_eq!([&plan[0].kind, &plan[1].kind], [&Kind::PowerLoss; 2]);
+        let ends = (&plan[0].until, &plan[1].until);
+        assert!(matches!(ends, (End::After(late), End::After(soon)) if soon < late), "{plan:?}");
+    }
 }

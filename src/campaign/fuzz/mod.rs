@@ -32,7 +32,7 @@ const BRANCHES: u64 = 32;
 /// Futures of a branch.
 const FUTURES: u64 = 16;
 /// One branch in so many parts at a step that few runs take.
-const AT_A_STEP: u64 = 4;
+const AT_A_STEP: u64 = 3;
 
 /// What is searched, and how.
 pub struct Search<'a> {

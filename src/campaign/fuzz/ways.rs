@@ -12,14 +12,14 @@ use std::sync::Arc;
 
 use crate::faults::Fault;
 use crate::faults::draw::Drawer;
-use crate::runner::behaviour::Step;
+use crate::runner::behaviour::{Step, Strain};
 
 /// The newest so many are kept for each step.
 const WAYS_MAX: usize = 32;
 /// A way leaves room for more faults.
 const PLAN_MAX: usize = 8;
-/// Of so many drawn steps the rarest is taken.
-const DRAWN: usize = 3;
+/// Of so many drawn steps the rarest is taken: of one, so that common ones have their turn too.
+const DRAWN: [usize; 2] = [1, 3];
 
 /// A run that took a step.
 #[derive(Clone, Debug)]
@@ -29,9 +29,9 @@ pub(super) struct Way {
     pub(super) step: Step,
 }
 
-/// By the step's name: how often it was taken, and the last times.
+/// By the step's name and strain: how often it was taken, and the last times.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Ways(BTreeMap<&'static str, (u64, VecDeque<Way>)>);
+pub(super) struct Ways(BTreeMap<(&'static str, Strain), (u64, VecDeque<Way>)>);
 
 impl Ways {
     pub(super) fn learn(&mut self, steps: &[Step], seed: u64, plan: &[Fault]) {
@@ -40,7 +40,7 @@ impl Ways {
         }
         let plan: Arc<[Fault]> = plan.into();
         for step in steps {
-            let (taken, ways) = self.0.entry(step.mark).or_default();
+            let (taken, ways) = self.0.entry((step.mark, step.strain)).or_default();
             // Futures of one branch share their past.
             if !ways.iter().any(|way| (way.seed, way.step.at) == (seed, step.at)) {
                 *taken += 1;
@@ -52,7 +52,8 @@ impl Ways {
 
     pub(super) fn pick(&self, draws: &mut Drawer<'_>) -> Option<&Way> {
         let all: Vec<_> = self.0.values().collect();
-        let drawn = (0..DRAWN.min(all.len())).map(|_| draws.pick(&all));
+        let count = if all.is_empty() { 0 } else { draws.pick(&DRAWN) };
+        let drawn = (0..count).map(|_| draws.pick(&all));
         let (_, ways) = drawn.min_by_key(|(taken, _)| *taken)?;
         Some(draws.pick(&Vec::from_iter(ways)))
     }

@@ -148,7 +148,7 @@ impl Stage {
         let [caller, server] = self.processes;
         let between = Between::new(&[caller], &[server], true);
         let message = "Talk.ask".to_string();
-        self.world.intercept(Interception { message, answer, between, nth, mishap });
+        self.world.intercept(Interception { message, answer, between, nth, more: 0, mishap });
         self
     }
 

@@ -171,6 +171,12 @@ impl Drawer<'_> {
         let message = self.pick(&self.palette.messages);
         let part = self.pick(&[Part::Request, Part::Reply]);
         let nth = Some(self.nth(16));
-        (Kind::Intercept { message, part, reach, nth, mishap }, Group::Everything)
+        let more = self.more(mishap);
+        (Kind::Intercept { message, part, reach, nth, more, mishap }, Group::Everything)
+    }
+
+    /// Who misses one step of a protocol catches up with the next; not so who misses both.
+    pub(super) fn more(&mut self, mishap: Mishap) -> u32 {
+        if mishap == Mishap::Reset { self.pick(&[0, 0, 1, 1, 2]) } else { 0 }
     }
 }

@@ -9,8 +9,12 @@
 
 use super::families::Family;
 use super::{Drawer, SOONEST, WINDOWS_S, free_name, takes_from_all};
+use crate::engine::intercept::{ANY_MESSAGE, Mishap};
 use crate::engine::time::SimDuration;
-use crate::faults::{End, Fault, Group, Kind, Trigger, When};
+use crate::engine::trigger::DISK_WRITE;
+use crate::faults::{
+    Direction, End, Fault, Group, Kind, Part, Pick, Reach, Target, Trigger, When, Window,
+};
 
 /// When a run did something seldom seen.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,12 +43,43 @@ const BLOWS: [(Family, u64); 6] = [
 ];
 
 impl Drawer<'_> {
-    /// More faults beside those of a plan: a blow at a step, as a rule to whoever takes it, and
-    /// perhaps another one that goes with it.
+    /// More faults beside those of a plan: a blow at a step, as a rule to whoever takes it or to
+    /// what it says, and perhaps another one that goes with it; two lost messages; or a blackout.
     pub fn plan_against(&mut self, beside: &[Fault], step: &Moment) -> Vec<Fault> {
         let between = (step.at, SimDuration::from_secs(self.pick(&WINDOWS_S)));
         let mut all = beside.to_vec();
-        let blow = self.fault(&BLOWS, between, &all);
+        match self.below(8) {
+            0 | 1 => all.extend(self.blackout(step, beside)),
+            2 => {
+                // A call to a quorum that most of it misses.
+                let nth = self.pick(&[1, 2, 3, 4, 5]);
+                for nth in [nth, nth + 1] {
+                    all.push(unheard(step, (nth, 0), &all));
+                }
+            }
+            manner => {
+                let blow = match manner {
+                    3 | 4 => unheard(step, (1 + self.short(8), self.more(Mishap::Reset)), beside),
+                    _ => self.blow(step, between, beside),
+                };
+                all.push(blow.clone());
+                if self.below(2) == 0 {
+                    let next = self.fault(&BLOWS, between, &all);
+                    all.push(self.relate(next, &blow, &all));
+                }
+            }
+        }
+        self.take_away(&mut all, step.at);
+        all.split_off(beside.len())
+    }
+
+    fn blow(
+        &mut self,
+        step: &Moment,
+        between: (SimDuration, SimDuration),
+        beside: &[Fault],
+    ) -> Fault {
+        let blow = self.fault(&BLOWS, between, beside);
         let mut blow = self.aim(blow, step);
         if self.palette.targets.contains(&step.by) && self.below(3) == 0 {
             blow.target.of = step.by.clone();
@@ -52,13 +87,34 @@ impl Drawer<'_> {
         if self.below(3) == 0 {
             blow.when = When::at(step.eve());
         }
-        all.push(blow.clone());
-        if self.below(2) == 0 {
-            let next = self.fault(&BLOWS, between, &all);
-            all.push(self.relate(next, &blow, &all));
-        }
-        self.take_away(&mut all, step.at);
-        all.split_off(beside.len())
+        blow
+    }
+
+    /// All lose power just behind a step, or who takes it does amid its next writes; and one is
+    /// away for much longer. The others have to make do with what that left on their disks.
+    fn blackout(&mut self, step: &Moment, beside: &[Fault]) -> [Fault; 2] {
+        let (ms, s) = (SimDuration::from_millis, SimDuration::from_secs);
+        let (dark, when, later) = if self.palette.targets.contains(&step.by) && self.below(2) == 0 {
+            let (mark, nth) = (DISK_WRITE.to_string(), self.pick(&[1, 2, 3, 4]));
+            let trigger = Trigger::Step { mark, nth, effects: 0 };
+            let window = Window { since: step.eve(), before: Some(step.at + s(1)) };
+            let when = When { trigger, window, ..When::at(SimDuration::ZERO) };
+            (step.by.clone(), when, When::at(step.at + self.span(ms(10), s(1))))
+        } else {
+            let when = When::at(step.at + self.span(SimDuration::from_micros(100), ms(10)));
+            (Group::Everything, when.clone(), when)
+        };
+        // It comes first: who is meant by a role can be told only while there is power.
+        let straggler = ("straggler", self.target(), later, self.span(s(8), s(60)));
+        let blackout = ("blackout", dark, when, self.span(s(1), s(4)));
+        [straggler, blackout].map(|(name, of, when, span)| Fault {
+            name: free_name(name, beside),
+            kind: Kind::PowerLoss,
+            target: Target { of, pick: Pick::Newest },
+            when,
+            until: End::After(span),
+            give_up: SimDuration::ZERO,
+        })
     }
 
     /// The fault, moved to the beginning or the end of an earlier one; it may take after that.
@@ -107,6 +163,28 @@ impl Drawer<'_> {
             fault.target.of = self.target();
         }
         fault
+    }
+}
+
+/// The n-th thing that who takes a step says from then on is lost. Of kinds that are drawn blindly,
+/// most are not said while the fault waits for them.
+fn unheard(step: &Moment, (nth, more): (u32, u32), beside: &[Fault]) -> Fault {
+    let (from, except) = (vec![Group::Everything], Vec::new());
+    let kind = Kind::Intercept {
+        message: ANY_MESSAGE.to_string(),
+        part: Part::Request,
+        reach: Reach { from, except, direction: Direction::Outgoing },
+        nth: Some(nth),
+        more,
+        mishap: Mishap::Reset,
+    };
+    Fault {
+        name: free_name(kind.name(), beside),
+        kind,
+        target: Target { of: step.by.clone(), pick: Pick::Newest },
+        when: When::at(step.eve()),
+        until: End::Act,
+        give_up: SimDuration::from_secs(10),
     }
 }
 

@@ -48,7 +48,7 @@ enum Action {
     /// A crash point has struck this process.
     Crashed(usize, ProcessId),
     /// The message that it lay in wait for was sent.
-    Caught(usize),
+    Caught(usize, ProcessId),
     /// Copies of all volumes are taken, for a later restore.
     TakeCopies(usize),
     Heal(usize),
@@ -254,7 +254,9 @@ impl Injuries {
                     let found = self.states[index].fault.kind.struck_by_crash(process, world);
                     self.has_struck(index, found, (world, &targets), &mut happened);
                 }
-                Action::Caught(index) => self.has_caught(index, world, &mut happened),
+                Action::Caught(index, sender) => {
+                    self.has_caught((index, sender), world, &mut happened)
+                }
                 Action::TakeCopies(index) => {
                     let all = (0..world.process_count()).map(|index| {
                         let process = ProcessId(u32::try_from(index).expect("ids are u32"));
@@ -354,11 +356,11 @@ impl Injuries {
         (world, targets): (&mut World, &Targets<'_>),
         happened: &mut Happened,
     ) {
-        if self.states[index].over {
-            return; // the one message was caught
-        }
         if let Some((number, _)) = self.states[index].ambush {
             world.end_interception(number);
+        }
+        if self.states[index].over {
+            return; // the n-th message was caught
         }
         let Some((_, found)) = self.states[index].struck.clone() else {
             return self.never(index, Unstruck::NoMessage);

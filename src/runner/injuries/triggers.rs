@@ -127,7 +127,7 @@ impl Injuries {
         let ambush =
             |state: &State| matches!(state.ambush, Some((armed, _)) if armed == hit.trigger);
         if let Some(index) = self.states.iter().position(ambush) {
-            return self.put(hit.at, Action::Caught(index));
+            return self.put(hit.at, Action::Caught(index, hit.process));
         }
         let waits =
             |state: &State| state.armed.is_some_and(|armed| armed.number == Some(hit.trigger));

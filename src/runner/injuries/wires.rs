@@ -80,7 +80,9 @@ impl Injuries {
         targets: &Targets<'_>,
     ) {
         let fault = &self.states[index].fault;
-        let Kind::Intercept { message, part, reach, nth, mishap } = &fault.kind else { return };
+        let Kind::Intercept { message, part, reach, nth, more, mishap } = &fault.kind else {
+            return;
+        };
         let processes_of = |groups: &[Group]| -> Vec<ProcessId> {
             groups.iter().flat_map(|group| targets.processes_of(group, world)).collect()
         };
@@ -93,6 +95,7 @@ impl Injuries {
             answer: *part == Part::Reply,
             between: Between::new(from, to, both),
             nth: *nth,
+            more: *more,
             mishap: *mishap,
         });
         let found = Struck { processes: processes.to_vec(), hosts: Vec::new() };
@@ -109,9 +112,17 @@ impl Injuries {
     }
 
     /// The first message was caught: now it has struck.
-    pub(super) fn has_caught(&mut self, index: usize, world: &mut World, happened: &mut Happened) {
+    pub(super) fn has_caught(
+        &mut self,
+        (index, sender): (usize, ProcessId),
+        world: &mut World,
+        happened: &mut Happened,
+    ) {
         let state = &mut self.states[index];
-        let Some((_, found)) = state.ambush.clone() else { return };
+        let Some((_, mut found)) = state.ambush.clone() else { return };
+        if state.fault.until == End::Act && found.processes.contains(&sender) {
+            found.processes = vec![sender]; // nobody else suffers
+        }
         if state.fault.until == End::Act {
             state.until = Some(world.now());
         }
