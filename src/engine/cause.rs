@@ -170,8 +170,17 @@ pub struct CriticalPath {
     pub stretches: Vec<Stretch>,
     /// In order of time.
     pub marks: Vec<Passed>,
-    /// Its end or its onset lies outside what was kept.
-    pub gap: bool,
+    /// What of it lies outside what was kept.
+    pub gap: Option<Unkept>,
+}
+
+/// The part of a path whose causes were not kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unkept {
+    /// It began before they were.
+    Onset,
+    /// They had overflowed.
+    End,
 }
 
 impl Causes {
@@ -224,7 +233,9 @@ impl Causes {
     /// and of the questions whose answers are on the path: what somebody did before it was asked
     /// explains nothing. Stops at `onset`.
     pub(super) fn critical_path(&self, end: EventId, onset: SimTime) -> CriticalPath {
-        let gap = onset < self.since || self.first + self.ring.len() as u64 <= end.0;
+        let is_early = onset < self.since || self.most == 0;
+        let is_late = self.first + self.ring.len() as u64 <= end.0;
+        let gap = is_early.then_some(Unkept::Onset).or(is_late.then_some(Unkept::End));
         let mut path = CriticalPath { gap, ..CriticalPath::default() };
         let mut at = end;
         let mut gate = EventId(0);
@@ -386,7 +397,7 @@ mod tests {
         let path = causes.critical_path(EventId(5), onset);
         let events: Vec<u64> = path.stretches.iter().map(|stretch| stretch.event.0).collect();
         assert_eq!(events, [2, 3, 4, 5]);
-        assert!(path.stretches[2].after_gate && !path.gap);
+        assert!(path.stretches[2].after_gate && path.gap.is_none());
         let ends = |found: Mark| (found == mark).then_some("detection");
         let s = SimDuration::from_secs;
         assert_eq!(spans(&path, ends), [("detection", s(2)), ("rest", s(9))]);
@@ -456,8 +467,8 @@ mod tests {
             causes.record(event(second, second - 1, 0, What::Worked));
         }
         let [kept, lost] = [2, 3].map(|end| causes.critical_path(EventId(end), SimTime::START));
-        assert_eq!((kept.gap, kept.stretches.len()), (false, 2));
-        assert_eq!((lost.gap, lost.stretches.len()), (true, 0));
+        assert_eq!((kept.gap, kept.stretches.len()), (None, 2));
+        assert_eq!((lost.gap, lost.stretches.len()), (Some(Unkept::End), 0));
     }
 
     fn spans(

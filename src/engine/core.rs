@@ -362,6 +362,16 @@ impl Core {
         handle
     }
 
+    /// What the kernel does between two events is none itself: all that it lets through has this
+    /// cause, and not whatever happened last.
+    #[inline(always)]
+    pub(super) fn because_of<T>(&mut self, cause: EventId, act: impl FnOnce(&mut Core) -> T) -> T {
+        let last = std::mem::replace(&mut self.event, cause);
+        let done = act(self);
+        self.event = last;
+        done
+    }
+
     /// Begins an event: counts it.
     #[inline]
     pub(super) fn begin(&mut self) {

@@ -5,7 +5,7 @@
 //! Modelled on: discrete-event simulation's event loop.
 
 use super::cause::What;
-use super::core::{Bound, Core, Delivery, Life, Parked};
+use super::core::{Bound, Delivery, Life, Parked};
 use super::ctx::Ctx;
 use super::event::{Event, Kind, Segment};
 use super::event_list::{Due, Handle};
@@ -74,7 +74,8 @@ impl World {
         let bound = Bound { cause, ..Bound::default() };
         match *event {
             Event::Segment { end, segment } => {
-                if let Some((process, input, detail)) = self.core.on_segment(end, segment) {
+                let read = self.core.because_of(cause, |core| core.on_segment(end, segment));
+                if let Some((process, input, detail)) = read {
                     let bound = Bound { gate: segment.gate(), detail, ..bound };
                     self.enter(process, input, (handle, &bound));
                 }
@@ -119,25 +120,26 @@ impl World {
                     self.core.unpark(process);
                 }
             }
-            Event::Syn { slot, attempt } => self.quietly(cause, |core| core.on_syn(slot, attempt)),
-            Event::Unreachable { slot } => self.quietly(cause, |core| core.on_unreachable(slot)),
-            Event::Retransmit { end } => self.quietly(cause, |core| core.on_retransmit(end)),
-            Event::GiveUp { end } => self.quietly(cause, |core| core.on_give_up(end)),
-            Event::Flow => self.quietly(cause, Core::on_flow),
-            Event::Boot { host } => self.quietly(cause, |core| core.boot(host)),
+            Event::Syn { slot, attempt } => {
+                self.core.because_of(cause, |core| core.on_syn(slot, attempt))
+            }
+            Event::Unreachable { slot } => {
+                self.core.because_of(cause, |core| core.on_unreachable(slot))
+            }
+            Event::Retransmit { end } => {
+                self.core.because_of(cause, |core| core.on_retransmit(end))
+            }
+            Event::GiveUp { end } => self.core.because_of(cause, |core| core.on_give_up(end)),
+            Event::Flow => self.core.on_flow(),
+            Event::Boot { host } => self.core.because_of(cause, |core| core.boot(host)),
             Event::Start { process } => self.start_now(process, bound),
             Event::Freed { process } => self.core.on_freed(process, cause),
             Event::Exit { process, reason } => {
-                self.quietly(cause, |core| core.end_process(process, Life::Exited(reason), false));
+                self.core.because_of(cause, |core| {
+                    core.end_process(process, Life::Exited(reason), false)
+                });
             }
         }
-    }
-
-    /// An event of the kernel: what it lets through is caused by what scheduled it.
-    fn quietly(&mut self, cause: EventId, act: impl FnOnce(&mut Core)) {
-        let before = std::mem::replace(&mut self.core.event, cause);
-        act(&mut self.core);
-        self.core.event = before;
     }
 
     fn on_worked(&mut self, batch: u32, cause: EventId) {

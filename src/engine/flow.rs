@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::core::Core;
 use super::event::Event;
 use super::event_list::Handle;
-use super::id::{FlowId, HostId, ProcessId};
+use super::id::{EventId, FlowId, HostId, ProcessId};
 use super::time::{SimDuration, SimTime};
 use super::wire::{Crossing, UNLIMITED_BYTES_S, WHOLE, Wire};
 
@@ -37,6 +37,8 @@ struct Flow {
     rate_cap: u64,
     rate: u64,
     stalled: bool,
+    /// What started it, or let it go on: the cause of its end. Other flows only slow it down.
+    moved_by: EventId,
 }
 
 /// The running flows of a world.
@@ -102,6 +104,7 @@ impl Core {
             rate_cap,
             rate: 0,
             stalled: !self.net.open_both_ways(hosts[0], hosts[1]),
+            moved_by: self.event,
         };
         if !self.processes[peer.index()].alive {
             return self.tell_flow(owner, id, FlowProgress::Failed);
@@ -146,7 +149,7 @@ impl Core {
             flow.crossings = self.net.crossings(from, to);
             let stalled = !self.net.open_both_ways(from, to);
             if stalled != flow.stalled {
-                flow.stalled = stalled;
+                (flow.stalled, flow.moved_by) = (stalled, self.event);
                 turned.push((flow.owner, flow.id, stalled));
             }
         }
@@ -163,8 +166,8 @@ impl Core {
         self.advance_flows();
         let done: Vec<Flow> =
             self.flows.running.extract_if(.., |flow| flow.bytes_left == 0).collect();
-        for flow in done {
-            self.tell_flow(flow.owner, flow.id, FlowProgress::Done);
+        for Flow { owner, id, moved_by, .. } in done {
+            self.because_of(moved_by, |core| core.tell_flow(owner, id, FlowProgress::Done));
         }
         self.plan_flows();
     }
@@ -286,7 +289,13 @@ mod tests {
     /// Two sites of two hosts each, 100 MB/s between them. Each carrier goes from one host to the
     /// other by their numbers; returns who was there when, in milliseconds.
     fn carried(carriers: &[(usize, usize, u64)]) -> Vec<u64> {
+        let mut world = carry(carriers);
+        world.drain_notes().map(|stamped| stamped.at.as_nanos() / 1_000_000).collect()
+    }
+
+    fn carry(carriers: &[(usize, usize, u64)]) -> World {
         let mut world = World::new(7, LinkClasses::default());
+        world.trace();
         let sites = ["here", "there"].map(|name| world.add_site(name));
         let wire = LinkOptions::of(Latency::Fixed(SimDuration::ZERO));
         let wire = LinkOptions { bandwidth_bytes_s: 100_000_000, ..wire };
@@ -306,7 +315,16 @@ mod tests {
             run(format!("c{number}"), hosts[*from], Carrier(Some((ends[*to], *bytes))));
         }
         world.advance(SimTime::START + SimDuration::from_secs(100));
-        world.drain_notes().map(|stamped| stamped.at.as_nanos() / 1_000_000).collect()
+        world
+    }
+
+    #[test]
+    fn the_end_of_a_flow_is_caused_by_its_own_beginning() {
+        let world = carry(&[(0, 2, 1_000_000_000), (3, 1, 1_000_000)]);
+        let all: BTreeMap<_, _> = world.causes().collect();
+        let ends = all.values().filter(|one| one.what == crate::engine::cause::What::Flow);
+        let own = ends.map(|end| [end.cause, end.gate].map(|by| all[&by].process == end.process));
+        assert_eq!(own.collect::<Vec<_>>(), [[true; 2]; 2]);
     }
 
     #[test]

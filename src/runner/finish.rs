@@ -139,7 +139,7 @@ impl Session {
         census.sort_by_key(|row| std::cmp::Reverse(row.count)); // stable: then by pair
         let mut timeline = self.story.clone().into_lines();
         for service in &services {
-            timeline.extend(service_lines(service));
+            timeline.extend(service_lines(service, &faults));
         }
         timeline.retain(|line| line.at <= end); // the audit is no part of the story
         timeline.sort_by_key(|line| line.at);
@@ -193,7 +193,7 @@ impl Session {
     }
 }
 
-fn service_lines(service: &ServiceRecord) -> Vec<TimelineLine> {
+fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<TimelineLine> {
     let mut lines = Vec::new();
     let mut goes_on = false;
     for outage in &service.measure.outages {
@@ -209,7 +209,9 @@ fn service_lines(service: &ServiceRecord) -> Vec<TimelineLine> {
         if !outage.rto.censored() && !goes_on {
             let after = outage.rto.span() + SimDuration::from_micros(500); // to the nearest
             let after = SimDuration::from_millis(after.as_millis());
-            line(outage.to, format!("good again, {after} s after the fault"));
+            let struck = faults.iter().any(|fault| fault.at.is_some_and(|at| at <= outage.onset));
+            let what = if struck { "the fault" } else { "it began, without a fault" };
+            line(outage.to, format!("good again, {after} s after {what}"));
         }
     }
     lines

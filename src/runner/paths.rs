@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::record::Phase;
-use crate::engine::cause::{CriticalPath, Stretch, What};
+use crate::engine::cause::{CriticalPath, Stretch, Unkept, What};
 use crate::engine::time::SimDuration;
 use crate::engine::world::World;
 use crate::measure::ServiceMeasure;
@@ -42,9 +42,12 @@ impl Paths<'_> {
         gaps: &mut Vec<Gap>,
     ) -> Vec<Phase> {
         let Some(path) = self.of(measure) else { return Vec::new() };
-        if path.gap {
-            let what = format!("the critical path of {service}: its causes overflowed");
-            gaps.push(Gap::Unseen { what });
+        if let Some(unkept) = path.gap {
+            let why = match unkept {
+                Unkept::Onset => "its outage began before any fault",
+                Unkept::End => "its causes overflowed",
+            };
+            gaps.push(Gap::Unseen { what: format!("the critical path of {service}: {why}") });
         }
         let last = self.registry.services().find(|spec| spec.name == service);
         self.cut(&path, last.map_or("rest", |spec| spec.last_phase))
@@ -88,7 +91,7 @@ impl Paths<'_> {
             What::Started => format!("{name}: down"),
             What::Flow => format!("{name}: bulk transfer"),
             What::Admin => format!("{name}: operator"),
-            What::Fault => format!("{name}: until the fault's end"),
+            What::Fault => "until the fault's end".to_string(), // of many, perhaps
         }
     }
 }

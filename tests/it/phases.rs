@@ -12,11 +12,13 @@ use std::sync::Arc;
 use hadr::engine::SimDuration;
 use hadr::measure::Rto;
 use hadr::runner::record::{Record, ServiceRecord};
+use hadr::runner::trace::Step;
 use hadr::runner::{Session, Watch};
 use hadr::scenario::{Document, Vocabulary, load};
 use hadr::systems::Registry;
 
 use crate::cases::Disk;
+use crate::runs::Case;
 
 const SERVICE: &str = "hdfs-meta-write";
 const PHASES: [&str; 6] =
@@ -82,6 +84,30 @@ fn a_call_that_hung_is_explained_by_its_own_time_out() {
         let retry = writes(&record).phases.last().expect("there was an outage");
         let (longest, span) = &retry.parts[0];
         assert!(longest.ends_with("ipc rpc time-out"), "seed {seed}: {longest}, {span} s");
+    }
+}
+
+/// A process that speaks to nobody has events all the time. Whoever takes the last event for a
+/// cause, as a kernel that answered with a reset once did, names one of them.
+#[test]
+fn a_bystander_is_the_cause_of_nothing() {
+    for name in
+        ["data/disk-wiped", "metastore/metastore-kill", "metastore/lvs-metastore-power-loss"]
+    {
+        let everything = r#"fault=[{kind="power-loss",target="rack:a",at="1s",for="5s"}]"#;
+        let beside = ["topology.roles.phold={count=1,on=[\"rack:b\"]}", "sizes.phold-events=100"];
+        let sets = [beside[0], beside[1], everything, "run.horizon=4m"];
+        let case = Case::load(name, &sets).expect("a committed case");
+        let watched = case.open(0, Watch { trace: true, ..Watch::default() }).finish_watched();
+        let trace = watched.trace.expect("it was watched for");
+        let is_its = |step: &Step| trace.lanes[step.lane].role == "phold" && step.kind == "timer";
+        assert!(
+            trace.steps.iter().any(is_its) && trace.steps.iter().any(|one| one.name == "reset")
+        );
+        for step in trace.steps.iter().filter(|step| !is_its(step)) {
+            let causes = [step.cause, step.gate].map(|event| trace.step(event));
+            assert!(!causes.into_iter().flatten().any(is_its), "{name}: {step:?}");
+        }
     }
 }
 
