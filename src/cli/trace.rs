@@ -64,6 +64,10 @@ pub(super) struct TraceArgs {
     #[arg(long, value_name = "EVENT", help_heading = "Filter")]
     past: Option<u64>,
 
+    /// Only the critical path of this service's worst outage: what its phases are made of
+    #[arg(long, value_name = "SERVICE", help_heading = "Filter")]
+    path: Option<String>,
+
     /// Show instead where the history of this other run parts from it: a scenario, a finding or a
     /// run.json
     #[arg(long, value_name = "FILE", help_heading = "Output")]
@@ -99,6 +103,20 @@ fn outage(record: &Record) -> (SimTime, SimTime) {
     }
 }
 
+/// The place in the record of a service whose outage has a path.
+fn explained(name: &str, record: &Record) -> Result<usize, Failure> {
+    let services = record.services.iter().enumerate();
+    let explained = services.filter(|(_, service)| !service.phases.is_empty());
+    let found = explained.clone().find(|(_, service)| service.name == name);
+    found.map(|(place, _)| place).ok_or_else(|| {
+        let names: Vec<_> = explained.map(|(_, service)| service.name.as_str()).collect();
+        let names = if names.is_empty() { "none".to_string() } else { names.join(", ") };
+        Failure::BadInput(format!(
+            "--path {name}: expected a service whose outage has ended; this run has {names}"
+        ))
+    })
+}
+
 pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     if let Some(other) = &args.diff {
         return diff::first_difference(&args.which, other, registry);
@@ -119,7 +137,8 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let (from, to) = outage(&record);
     let (from, to) = (args.from.unwrap_or(from), args.to.unwrap_or(to));
     let (who, kind) = (args.who.clone(), args.kind.clone());
-    let wanted = Wanted { who, kind, from, to, past_of: args.past.map(EventId) };
+    let path_of = args.path.as_deref().map(|name| explained(name, &record)).transpose()?;
+    let wanted = Wanted { who, kind, from, to, past_of: args.past.map(EventId), path_of };
     let part = trace.only(&wanted).map_err(Failure::BadInput)?;
     if part.steps.is_empty() && part.messages.is_empty() {
         return Err(Failure::BadInput("nothing in this run is what was asked for".to_string()));

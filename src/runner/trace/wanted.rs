@@ -23,6 +23,8 @@ pub struct Wanted {
     pub to: SimTime,
     /// Only what let this event through, back to the beginning, and the event itself.
     pub past_of: Option<EventId>,
+    /// Only the critical path of a service, by its place in the record.
+    pub path_of: Option<usize>,
 }
 
 impl Trace {
@@ -33,7 +35,9 @@ impl Trace {
     pub fn only(&self, wanted: &Wanted) -> Result<Trace, String> {
         let lanes = self.lanes_of(&wanted.who)?;
         let past = wanted.past_of.map(|event| self.past_of(event)).transpose()?;
-        let led = |event: EventId| past.as_ref().is_none_or(|past| past.contains(&event));
+        let path = wanted.path_of.map(|service| self.path_of(service));
+        let chosen: Vec<BTreeSet<EventId>> = past.into_iter().chain(path).collect();
+        let led = |event: EventId| chosen.iter().all(|events| events.contains(&event));
         let kind = wanted.kind.to_lowercase();
         let called = |label: &str| label.to_lowercase().contains(&kind);
         let within = |at: SimTime| wanted.from <= at && at <= wanted.to;
@@ -48,7 +52,7 @@ impl Trace {
             let read_at = read.map_or(sent, |(_, at)| at);
             let here = sent <= wanted.to && wanted.from <= read_at;
             let theirs = lanes.contains(&from) || lanes.contains(&to);
-            let led = read.map_or(past.is_none(), |(event, _)| led(event));
+            let led = read.map_or(chosen.is_empty(), |(event, _)| led(event));
             here && theirs && led && called(&message.label())
         });
         part.requests.retain(|request| {
@@ -72,6 +76,10 @@ impl Trace {
             found.extend(places);
         }
         Ok(if who.is_empty() { (0..self.lanes.len()).collect() } else { found })
+    }
+
+    fn path_of(&self, service: usize) -> BTreeSet<EventId> {
+        self.paths.get(service).into_iter().flatten().map(|leg| leg.event).collect()
     }
 
     /// Causes and gates, and theirs.
@@ -100,7 +108,8 @@ mod tests {
 
     fn wanted() -> Wanted {
         let (who, kind) = (Vec::new(), String::new());
-        Wanted { who, kind, from: SimTime::START, to: SimTime::NEVER, past_of: None }
+        let (from, to) = (SimTime::START, SimTime::NEVER);
+        Wanted { who, kind, from, to, past_of: None, path_of: None }
     }
 
     fn events(trace: &Trace) -> Vec<u64> {
@@ -120,6 +129,8 @@ mod tests {
         assert_eq!((events(&only(&role)), only(&role).messages.len()), (vec![3, 6], 3));
         let past = Wanted { past_of: Some(EventId(4)), ..wanted() };
         assert_eq!((events(&only(&past)), only(&past).messages.len()), (vec![1, 2, 3, 4], 3));
+        assert_eq!(events(&only(&Wanted { path_of: Some(1), ..wanted() })), [1, 5]);
+        assert_eq!(events(&only(&Wanted { path_of: Some(1), ..past.clone() })), [1]);
         let late = SimTime::START + SimDuration::from_millis(30_004);
         assert_eq!(events(&only(&Wanted { from: late, ..past })), [4]);
     }
