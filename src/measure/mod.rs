@@ -287,10 +287,11 @@ impl Measures {
         }
     }
 
-    /// Whether every service has been good for a stability window that no fault disturbed: the
-    /// run may end as far as the measures go.
+    /// Whether every service has been good for a stability window that no fault disturbed, and
+    /// to each of its clients: the run may end as far as the measures go.
     pub fn settled(&self, now: SimTime) -> bool {
-        self.disturbed.is_none_or(|at| at + self.stability <= now)
+        let all_served = |at| self.services.iter().all(|service| service.all_served_since(at));
+        self.disturbed.is_none_or(|at| at + self.stability <= now && all_served(at))
             && self.services.iter().all(|service| service.settled(now))
     }
 

@@ -151,6 +151,8 @@ pub(super) struct Tracker {
     since: SimTime,
     ack_last: Option<SimTime>,
     ack_gap_max: SimDuration,
+    /// Each living client that has had an answer: when it last asked, if that went well.
+    last_good: SmallMap<ProcessId, Option<SimTime>>,
     counts: Counts,
 }
 
@@ -186,6 +188,7 @@ impl Tracker {
             since: setup.since,
             ack_last: None,
             ack_gap_max: SimDuration::ZERO,
+            last_good: SmallMap::new(),
             counts: Counts::default(),
         }
     }
@@ -231,7 +234,9 @@ impl Tracker {
                 false
             }
         };
-        if served && latency <= self.noticeable() {
+        let is_good = served && latency <= self.noticeable();
+        self.last_good.insert(request.by, is_good.then_some(request.invoked));
+        if is_good {
             let good = Good { invoked: request.invoked, ended: entry.at, event: entry.event };
             return self.good(good);
         }
@@ -249,6 +254,7 @@ impl Tracker {
 
     /// A process ended: nobody waits for its requests any more.
     pub(super) fn abandoned(&mut self, by: ProcessId) {
+        self.last_good.remove(&by);
         let theirs = |(_, request): &(OpId, Pending)| request.by == by;
         let open = self.pending.iter().map(|(op, request)| (*op, *request));
         for (op, request) in open.filter(theirs).collect::<Vec<_>>() {
@@ -277,6 +283,11 @@ impl Tracker {
         let acked_lately = self.ack_last.is_none_or(|at| now < at + self.stability);
         let bad_long_ago = self.joined.last().is_none_or(|span| span.to + self.stability <= now);
         acked_lately && bad_long_ago && self.pending.values().all(in_time)
+    }
+
+    /// Whether each client has been served well since: calm says nothing of one that has not asked.
+    pub(super) fn all_served_since(&self, since: SimTime) -> bool {
+        self.last_good.values().all(|asked| Some(since) <= *asked)
     }
 
     /// Whether anything was acknowledged since, or nobody wants anything.

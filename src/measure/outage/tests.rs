@@ -240,6 +240,28 @@ fn settled_means_good_for_a_stability_window() {
     assert!(!measures.clone().settled(s(150)), "nothing was acknowledged since");
 }
 
+/// One client calls each second; the other one seldom, and in vain until second 200.
+#[test]
+fn calm_says_nothing_of_a_client_that_has_not_asked() {
+    let mut measures = Measures::new(&Setup::new(1, 0));
+    for at in 1..300 {
+        if at == 20 {
+            measures.fault_struck(s(at));
+        }
+        let seldom = if (20..200).contains(&at) { Outcome::Failed } else { Outcome::Served };
+        let calls = [Some((1, Outcome::Served)), (at % 100 == 10).then_some((2, seldom))];
+        for (by, outcome) in calls.into_iter().flatten() {
+            let (op, content) = (OpId(2 * at + u64::from(by)), ContentHash(0));
+            let invoked = Fact::Invoked { service: SERVICE, op, write: false, bytes: 0, content };
+            for fact in [invoked, Fact::Ended { service: SERVICE, op, outcome }] {
+                let (by, event) = (ProcessId(by), EventId(op.0));
+                measures.observe(&Stamped { at: s(at), by, event, note: fact.into() }, &fact);
+            }
+        }
+        assert_eq!(measures.settled(s(at)), !(20..210).contains(&at), "at {at} s");
+    }
+}
+
 #[test]
 fn a_failure_that_was_over_before_the_fault_is_not_the_faults() {
     let before = Script::default().failed(6, 6).struck(7).served(60, 60).seconds(100);
