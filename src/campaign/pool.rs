@@ -4,11 +4,14 @@
 //! Never here: two threads in a run; a result that depends on who was first.
 //! Modelled on: madsim's test runner.
 
+use std::any::Any;
 use std::iter;
 use std::num::NonZeroUsize;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::{self, available_parallelism};
+
+use crate::runner::ProgramFailed;
 
 /// How a campaign is carried out; none of it may move a result.
 pub struct Pool<'a> {
@@ -20,7 +23,7 @@ pub struct Pool<'a> {
     pub stop: &'a AtomicBool,
 }
 
-/// A run ended in our own assertion.
+/// A run ended in our own assertion, or a user's program failed in it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("run {index} panicked: {message}")]
 pub struct Panicked {
@@ -28,6 +31,17 @@ pub struct Panicked {
     pub index: usize,
     /// What it said.
     pub message: String,
+    /// Whether a user's program is to blame, and not we.
+    pub is_foreign: bool,
+}
+
+impl Panicked {
+    /// Of the run with this number, from what was caught.
+    pub fn of(index: usize, cause: &(dyn Any + Send)) -> Panicked {
+        let foreign = cause.downcast_ref::<ProgramFailed>().map(|failed| failed.0.clone());
+        let is_foreign = foreign.is_some();
+        Panicked { index, message: foreign.unwrap_or_else(|| said(cause)), is_foreign }
+    }
 }
 
 impl Pool<'_> {
@@ -55,7 +69,7 @@ impl Pool<'_> {
             (self.progress)(done.fetch_add(1, Ordering::Relaxed) + 1);
             let outcome = outcome.map_err(|cause| {
                 broken.store(true, Ordering::Relaxed);
-                Panicked { index, message: said(cause.as_ref()) }
+                Panicked::of(index, cause.as_ref())
             });
             (index, outcome)
         };
@@ -72,7 +86,7 @@ impl Pool<'_> {
     }
 }
 
-fn said(cause: &(dyn std::any::Any + Send)) -> String {
+fn said(cause: &(dyn Any + Send)) -> String {
     let text = cause.downcast_ref::<&str>().map(|text| (*text).to_owned());
     text.or_else(|| cause.downcast_ref::<String>().cloned()).unwrap_or_else(|| "no words".into())
 }

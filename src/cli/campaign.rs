@@ -75,8 +75,8 @@ pub(super) fn replicate(
     bar.finish_and_clear();
     let comparison = comparison.map_err(|(panicked, cell, seed)| {
         let Cell { architecture, disaster, .. } = &names[cell];
-        complain(&format!("{panicked} ({architecture} under {disaster}, seed {seed})"));
-        Failure::Bug(manner.reproduce.to_string())
+        let which = format!("{architecture} under {disaster}, seed {seed}");
+        Failure::of_run(&panicked, format!("{}  # {which}", manner.reproduce))
     })?;
     if stop.load(Ordering::Relaxed) {
         let done = comparison.plan.runs;

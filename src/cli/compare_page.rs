@@ -92,7 +92,7 @@ fn stories(
         let known = known.find(|run| run.seed == seed).cloned();
         known.unwrap_or_else(|| warm_ups.run(cell, seed))
     });
-    let again = again.map_err(|_| Failure::Bug(args.reproduce()))?;
+    let again = again.map_err(|panicked| Failure::of_run(&panicked, args.reproduce()))?;
     let mut stories = vec![Vec::new(); summary.cells.len()];
     for ((_, cell), record) in runs.into_iter().zip(again) {
         stories[cell].push(record);

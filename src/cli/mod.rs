@@ -31,10 +31,12 @@ mod validate;
 mod which;
 mod years;
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
+use crate::campaign::pool::Panicked;
 use crate::systems::Registry;
 
 /// Simulates the high availability and disaster recovery of the Hadoop stack
@@ -85,12 +87,30 @@ enum Failure {
     Bug(String),
 }
 
+impl Failure {
+    /// Of a run that did not come to its end; what we said of our own bug has been printed.
+    fn of_run(panicked: &Panicked, reproduce: String) -> Failure {
+        match panicked.is_foreign {
+            true => Failure::BadInput(format!("{}\n  reproduce: {reproduce}", panicked.message)),
+            false => Failure::Bug(reproduce),
+        }
+    }
+}
+
+/// Does something that makes runs; one that does not come to its end is a failure like others.
+fn caught<T>(reproduce: String, act: impl FnOnce() -> Result<T, Failure>) -> Result<T, Failure> {
+    let ended = catch_unwind(AssertUnwindSafe(act));
+    ended.map_err(|cause| Failure::of_run(&Panicked::of(0, cause.as_ref()), reproduce))?
+}
+
 type Outcome = Result<(), Failure>;
 
 /// Runs the command line with these systems; a user's crate adds its own to the registry.
 pub fn run(registry: Registry) -> ExitCode {
     let cli = Cli::parse();
-    match dispatch(cli.command, registry) {
+    let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
+    let line = common::quoted(&words.collect::<Vec<_>>());
+    match caught(line, || dispatch(cli.command, registry)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(Failure::Status(status)) => ExitCode::from(status),
         Err(Failure::BadInput(message)) => {

@@ -123,8 +123,9 @@ fn of_design(
         let (scenario, seed) = runs[at].clone();
         Session::open(scenario, shared.clone(), seed, Watch::default()).map(Session::finish)
     });
-    let records = records.map_err(|_| Failure::Bug(args.reproduce()))?.into_iter();
-    let records: Vec<_> = records.collect::<Result<_, _>>().map_err(Failure::BadInput)?;
+    let records = records.map_err(|panicked| Failure::of_run(&panicked, args.reproduce()))?;
+    let records: Vec<_> =
+        records.into_iter().collect::<Result<_, _>>().map_err(Failure::BadInput)?;
     let walked: Vec<_> = records.chunks(knobs.len() + 1).map(<[_]>::to_vec).collect();
     Ok(Screened {
         architecture: design.scenario.name.clone(),

@@ -4,7 +4,6 @@
 //! Never here: what is printed or written.
 //! Modelled on: DESIGN 3.2, a run's identity.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use clap::Args;
@@ -111,10 +110,8 @@ impl WhichRun {
             }
             Ok(watched)
         };
-        let told = catch_unwind(AssertUnwindSafe(run));
-        let mut watched = told
-            .map_err(|_| Failure::Bug(self.reproduce(seed)))?
-            .map_err(|why: String| Failure::BadInput(format!("{}: {why}", self.scenario)))?;
+        let bad = |why: String| Failure::BadInput(format!("{}: {why}", self.scenario));
+        let mut watched = super::caught(self.reproduce(seed), || run().map_err(bad))?;
         let record = &mut watched.record;
         // One run is the smallest campaign.
         let (violations, gaps) = asked.of_sample(std::slice::from_ref(record));

@@ -111,10 +111,7 @@ impl YearsArgs {
             lived
         });
         bar.finish_and_clear();
-        done.map_err(|panicked| {
-            complain(&panicked.to_string());
-            Failure::Bug(self.reproduce())
-        })
+        done.map_err(|panicked| Failure::of_run(&panicked, self.reproduce()))
     }
 
     fn tell(

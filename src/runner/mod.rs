@@ -24,6 +24,7 @@ pub mod trace;
 pub mod warm;
 mod words;
 
+pub use crate::systems::piped::ProgramFailed;
 pub use finish::Watched;
 pub use lineage::Lineage;
 pub use record::Record;

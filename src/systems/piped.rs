@@ -53,6 +53,11 @@ pub struct Piped<I> {
     speaks: PhantomData<fn() -> I>,
 }
 
+/// Why a run was given up: its program cannot be started, has ended, or said what nobody
+/// understands. A step returns nothing, so the run unwinds with this; it is no panic of ours.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ProgramFailed(pub String);
+
 struct Program {
     child: Child,
     to: ChildStdin,
@@ -79,7 +84,11 @@ enum Wish {
 impl Program {
     fn start(command: &[String]) -> Result<Program, String> {
         let (name, arguments) = command.split_first().ok_or("no program is named")?;
-        let mut child = Command::new(name)
+        let mut command = Command::new(name);
+        // Ctrl-C is for us: runs that are under way are finished. The program ends with its input.
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(&mut command, 0);
+        let mut child = command
             .args(arguments)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -95,7 +104,7 @@ impl Program {
         sent.map_err(|error| format!("it does not listen: {error}"))?;
         let mut answer = String::new();
         match self.from.read_line(&mut answer) {
-            Ok(0) => Err("it has ended".to_string()),
+            Ok(0) => Err("it has ended; expected a line with a list".to_string()),
             Ok(_) => serde_json::from_str(&answer)
                 .map_err(|error| format!("{error}, in its answer {}", answer.trim_end())),
             Err(error) => Err(error.to_string()),
@@ -142,24 +151,24 @@ where
         }
     }
 
-    /// # Panics
-    /// If the program cannot be started, ends, or says what nobody understands: the run is worth
-    /// nothing then.
+    fn give_up(&self, why: &str, told: &Value) -> ! {
+        let program = self.surroundings.command.join(" ");
+        let message = format!("the program `{program}`: {why}\n  it was told: {told}");
+        std::panic::resume_unwind(Box::new(ProgramFailed(message)))
+    }
+
     fn ask(&mut self, told: &Value) -> Vec<Wish> {
         let line = format!("{told}\n");
         let Surroundings { command, .. } = &self.surroundings;
-        let told = &self.told;
         let asked = match self.program.take() {
             Some(program) => Ok(program),
             None => Program::start(command).and_then(|mut program| {
-                told.iter().try_for_each(|line| program.ask(line).map(drop))?;
+                self.told.iter().try_for_each(|line| program.ask(line).map(drop))?;
                 Ok(program)
             }),
         };
         let answered = asked.and_then(|mut program| Ok((program.ask(&line)?, program)));
-        let (wishes, program) = answered.unwrap_or_else(|why| {
-            panic!("the program `{}` cannot be asked: {why}", command.join(" "))
-        });
+        let (wishes, program) = answered.unwrap_or_else(|why| self.give_up(&why, told));
         self.program = Some(program);
         self.told.push(line);
         wishes
@@ -275,7 +284,7 @@ where
         told["now_ms"] = json!(ctx.now().monotonic.as_nanos() / 1_000_000);
         for wish in self.ask(&told) {
             if let Err(why) = self.carry_out(wish, ctx) {
-                panic!("the program `{}`: {why}", self.surroundings.command.join(" "));
+                self.give_up(&why, &told);
             }
         }
     }

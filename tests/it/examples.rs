@@ -7,7 +7,8 @@ use hadr::measure::Rto;
 use hadr::oracle::Verdict;
 use hadr::runner::{Record, Session, Watch};
 use hadr::scenario::{Document, Scenario, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr::systems::piped::{Piped, Surroundings};
+use hadr::systems::{Registry, RoleSpec, System};
 
 use crate::cases::Disk;
 
@@ -144,6 +145,40 @@ fn a_controller_in_python_is_run_and_its_bug_is_found() {
     let found = fuzz.root(4).runs(4).check().expect_err("it does not wait for the keeper");
     let hadr::fuzz::Finding::Broken { property, .. } = found else { panic!("{found}") };
     assert_eq!(property, "audit/acked-writes-survive");
+}
+
+struct Mute;
+
+impl hadr::engine::Interface for Mute {
+    const NAME: &'static str = "Mute";
+    type Message = ();
+    fn kind((): &()) -> &'static str {
+        "nothing"
+    }
+    fn bytes((): &()) -> u32 {
+        0
+    }
+}
+
+/// The user's program is the user's input: no panic, and no bug of ours.
+#[test]
+fn a_program_that_fails_is_bad_input_and_what_it_was_told_is_said() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/python.toml");
+    const ENDS_AT_ONCE: RoleSpec = RoleSpec {
+        name: "ends-at-once",
+        build: |_, _| {
+            let command = vec!["false".to_string()];
+            let surroundings = Surroundings { command, ..Surroundings::default() };
+            Ok(Box::new(Piped::<Mute>::new(surroundings)))
+        },
+        ..my_controller::MINE.roles[0][0]
+    };
+    const SYSTEM: System =
+        System { roles: &[my_controller::MINE.roles[0], &[ENDS_AT_ONCE]], ..my_controller::MINE };
+    let fuzz =
+        hadr::fuzz::Fuzz::of(path).with(SYSTEM).set("topology.replace.lease-server=ends-at-once");
+    let Err(hadr::fuzz::Finding::BadInput(why)) = fuzz.runs(1).check() else { panic!("it ran") };
+    assert!(why.starts_with("the program `false`: it ") && why.contains("started"), "{why}");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::super::Failure;
-use super::super::common::{SetArgs, complain, read_scenario};
+use super::super::common::{SetArgs, read_scenario};
 use super::super::which::check_plants;
 use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Search, Searched};
@@ -184,7 +184,7 @@ impl Design {
         opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.file)))?;
         let known = scenario.faults.iter().filter(|fault| !fault.brings_up()).cloned().collect();
         let mut palette = scenario.palette(&self.words);
-        palette.messages = self.heard(how.root)?;
+        palette.messages = super::super::caught(self.reproduce.clone(), || self.heard(how.root))?;
         let warm_of = |scenario: Arc<Scenario>| {
             move |seed| {
                 let session = Session::warm(scenario.clone(), self.registry.clone(), seed);
@@ -216,7 +216,6 @@ impl Design {
     }
 
     pub(super) fn bug(&self, panicked: &Panicked) -> Failure {
-        complain(&panicked.to_string());
-        Failure::Bug(self.reproduce.clone())
+        Failure::of_run(panicked, self.reproduce.clone())
     }
 }
