@@ -26,6 +26,8 @@ enum Doing {
     Create(Operation),
     ReadBack(Operation),
     Audit,
+    /// The audit makes its own table, and then reads on from here.
+    Spare(u64),
 }
 
 /// How a thread calls the Metastore: by itself, or by way of somebody.
@@ -75,6 +77,11 @@ impl TableCalls for MetaStoreClient {
 const AUDIT: u32 = 1;
 /// For a statement that is slow, not for one that hangs.
 const AUDIT_WAITS: SimDuration = SimDuration::from_secs(30);
+/// The audit's own table, behind all others. A server that is behind, or deposed, answers reads
+/// too; only a list that ends with this one is believed to lack anything.
+const SPARE: u32 = u32::MAX;
+/// So many last pages without it are read; behind a balancer each may be another server's.
+const DOUBTS_MAX: u32 = 8;
 
 #[derive(Clone)]
 struct Thread<C> {
@@ -97,11 +104,19 @@ pub struct TableClient<C> {
     tables: BTreeSet<u32>,
     /// And those that have their event; none: not read yet.
     events: Option<BTreeSet<u32>>,
+    /// Where the page that it reads begins.
+    page: u64,
+    /// Pages that it has not believed.
+    doubts: u32,
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "the halves of a number")]
 const fn name_of(op: OpId) -> TableName {
     TableName { database: (op.0 >> COUNT_BITS) as u32, table: op.0 as u32 }
+}
+
+fn op_of(name: TableName) -> OpId {
+    OpId(u64::from(name.database) << COUNT_BITS | u64::from(name.table))
 }
 
 impl<C: TableCalls> TableClient<C> {
@@ -118,6 +133,8 @@ impl<C: TableCalls> TableClient<C> {
             present: 0,
             tables: BTreeSet::new(),
             events: None,
+            page: 0,
+            doubts: 0,
         }
     }
 
@@ -153,6 +170,7 @@ impl<C: TableCalls> TableClient<C> {
                 self.ends(thread, operation, outcome, ctx);
             }
             Doing::Audit => self.on_page(called.reply, ctx),
+            Doing::Spare(from) => self.read_page(from, ctx), // which tells whether it was made
         }
     }
 
@@ -169,7 +187,7 @@ impl<C: TableCalls> TableClient<C> {
     fn read_page(&mut self, from: u64, ctx: &mut Ctx<'_>) {
         let free = self.threads.iter_mut().find(|thread| thread.doing.is_none());
         let Some(thread) = free else { return self.end_audit(ctx) };
-        thread.doing = Some(Doing::Audit);
+        (thread.doing, self.page) = (Some(Doing::Audit), from);
         let request = match self.events {
             None => {
                 let table = u32::try_from(from).unwrap_or(u32::MAX);
@@ -178,6 +196,28 @@ impl<C: TableCalls> TableClient<C> {
             Some(_) => HmsRequest::GetEvents(from),
         };
         thread.metastore.call(request, ctx);
+    }
+
+    /// A last page lacks something, and the audit's own table: that is made, and the page is read
+    /// again.
+    fn doubt(&mut self, ctx: &mut Ctx<'_>) {
+        self.doubts += 1;
+        let free = self.threads.iter_mut().find(|thread| thread.doing.is_none());
+        match (self.doubts, free) {
+            (1, Some(thread)) => {
+                thread.doing = Some(Doing::Spare(self.page));
+                let op = op_of(TableName { database: ctx.me().0, table: SPARE });
+                let request = HmsRequest::CreateTable(name_of(op), Operations::content_of(op).0);
+                thread.metastore.call(request, ctx);
+            }
+            (..DOUBTS_MAX, _) => self.read_page(self.page, ctx),
+            _ => self.give_audit_up(ctx),
+        }
+    }
+
+    fn give_audit_up(&mut self, ctx: &mut Ctx<'_>) {
+        self.tables.clear();
+        self.end_audit(ctx);
     }
 
     fn end_audit(&mut self, ctx: &mut Ctx<'_>) {
@@ -190,7 +230,7 @@ impl<C: TableCalls> TableClient<C> {
             false => Vec::new(),
         };
         for table in &halves {
-            let op = OpId(u64::from(ctx.me().0) << COUNT_BITS | u64::from(*table));
+            let op = op_of(TableName { database: ctx.me().0, table: *table });
             ctx.note(Fact::Found { service: self.service, op, parts: 1, of: 2 });
         }
         let fields = [self.present + self.absent, self.absent, left, halves.len() as u64];
@@ -202,30 +242,35 @@ impl<C: TableCalls> TableClient<C> {
             (Some(HmsResponse::Events(page, more)), Some(events)) => {
                 let mine = page.iter().filter(|(_, name)| name.database == ctx.me().0);
                 events.extend(mine.map(|(_, name)| name.table));
+                let is_believed = events.contains(&SPARE) || self.tables.is_subset(events);
                 return match page.last().filter(|_| more) {
                     Some((number, _)) => self.read_page(*number, ctx),
-                    None => self.end_audit(ctx),
+                    None if is_believed => self.end_audit(ctx),
+                    None => self.doubt(ctx),
                 };
             }
             (Some(HmsResponse::Tables(rows, more)), None) => (rows, more),
-            (_, _) => {
-                self.tables.clear();
-                return self.end_audit(ctx);
-            }
+            (_, _) => return self.give_audit_up(ctx),
         };
-        for (name, _) in rows.iter().filter(|(_, content)| *content == TableName::HALF) {
-            let op = OpId(u64::from(name.database) << COUNT_BITS | u64::from(name.table));
-            ctx.note(Fact::Found { service: self.service, op, parts: 1, of: 2 });
+        let database = ctx.me().0;
+        let is_there = |table: &u32| {
+            let name = TableName { database, table: *table };
+            rows.binary_search(&(name, Operations::content_of(op_of(name)).0)).is_ok()
+        };
+        if !more && !is_there(&SPARE) && !self.acknowledged.iter().all(is_there) {
+            return self.doubt(ctx);
+        }
+        let written = rows.iter().filter(|(name, _)| name.table != SPARE);
+        for (name, _) in written.clone().filter(|(_, content)| *content == TableName::HALF) {
+            ctx.note(Fact::Found { service: self.service, op: op_of(*name), parts: 1, of: 2 });
         }
         let last = rows.last().map(|(name, _)| name.table).filter(|_| more);
-        self.tables.extend(rows.iter().map(|(name, _)| name.table));
+        self.tables.extend(written.map(|(name, _)| name.table));
         let looked_for: Vec<u32> =
             self.acknowledged.range(..=last.unwrap_or(u32::MAX)).copied().collect();
         for table in looked_for {
             self.acknowledged.remove(&table);
-            let op = OpId(u64::from(ctx.me().0) << COUNT_BITS | u64::from(table));
-            let name = name_of(op);
-            let present = rows.binary_search(&(name, Operations::content_of(op).0)).is_ok();
+            let (op, present) = (op_of(TableName { database, table }), is_there(&table));
             self.present += u64::from(present);
             self.absent += u64::from(!present);
             ctx.note(Fact::Audited { service: self.service, op, present });

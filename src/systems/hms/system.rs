@@ -71,7 +71,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The Metastore.
 pub const SYSTEM: System = System {
     name: "hms",
-    model_version: 2,
+    model_version: 3,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {

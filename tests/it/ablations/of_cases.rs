@@ -272,6 +272,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "scenarios/cases/kudu/power-lost-everywhere.toml",
     },
     Ablation {
+        of: "hms: audit",
+        dropped: "whoever answers a list is believed",
+        file: "src/systems/hms/client.rs",
+        at: "if !more && «!is_there(&SPARE)» &&",
+        instead: "false",
+        test: "scenarios/cases/metastore/stale-replica-and-the-audit.toml",
+    },
+    Ablation {
         of: "kudu: audit",
         dropped: "whoever answers a scan is believed",
         file: "src/systems/kudu/client.rs",
