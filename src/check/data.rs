@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use super::Family;
 use super::design::Design;
-use super::drill::{Drill, Load, Shows, fault, hadoop};
+use super::drill::{Drill, Load, Shows, fault, hadoop, seconds};
 use super::finding::{Finding, Rule, Severity};
 use crate::engine::time::SimDuration;
 
@@ -92,13 +92,20 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.push(finding.shown_by(drill.advice(vec![hadoop(SYNCS, "true")])));
     }
     let (patience, avoids) = (design.reads(namenode, TIMEOUT), design.reads(namenode, AVOIDS));
-    if patience.span.is_some_and(|span| PATIENCE_MAX < span) && avoids.text == "false" {
+    if let Some(span) = patience.span.filter(|span| PATIENCE_MAX < *span && avoids.text == "false")
+    {
         let silent = [fault("silence", "busiest-datanode", "10s", "never")];
         let injury = "a DataNode's host falls silent";
         let drill = Drill::new(injury, files, &silent, Shows::SomeWait);
+        let waits = match span {
+            SimDuration::MAX => "without a limit".to_string(),
+            _ => format!("{} s or more each", seconds(span)),
+        };
         let finding = Finding::about(&SILENT, design.written(&patience)).says(
-            "When a DataNode's host is lost without a word, a share of all new files waits a \
-             minute each, for ten to fifteen minutes.",
+            format!(
+                "When a DataNode's host is lost without a word, a share of all new files waits \
+                 {waits}, for ten to fifteen minutes."
+            ),
             format!("{TIMEOUT} = 10000, {AVOIDS} = true"),
         );
         let advice = vec![hadoop(TIMEOUT, "10000"), hadoop(AVOIDS, "true")];

@@ -106,7 +106,7 @@ fn no_sync(design: &Design<'_>) -> Option<Finding> {
 fn trust_empty(design: &Design<'_>) -> Option<Finding> {
     let is_on = |said: &&Said| said.counts && said.value.eq_ignore_ascii_case("true");
     let mut said = design.said.iter().filter(is_on);
-    let said = said.find(|said| said.name.ends_with(TRUST))?;
+    let said = said.find(|said| said.name == TRUST)?;
     let finding = Finding::about(&TRUST_EMPTY, Some(said)).says(
         "A server whose snapshots were lost comes back with a part of the data and votes with it; \
          with a second one lost, that part wins.",

@@ -20,6 +20,8 @@ pub struct Drill {
     pub sets: Vec<String>,
     /// What carries the advice out; `None`: no scenario can express it.
     pub advice: Option<Vec<String>>,
+    /// What sets all faults but the last, where that one is to bring the consequence about.
+    pub spared: Option<String>,
     /// What the design is said to amount to, for [`Shows::NoEffect`]: one value to set.
     pub control: Option<String>,
     /// The consequence.
@@ -229,10 +231,12 @@ impl Drill {
             "objectives=[]".to_string(),
             "run={warm_up=\"60s\",horizon=\"5m\",jitter=\"0s\"}".to_string(),
         ];
+        let before = faults.split_last().filter(|_| shows != Shows::NoFailover);
         Drill {
             injury: injury.to_string(),
             sets,
             advice: None,
+            spared: before.map(|(_, before)| format!("{FAULTS}[{}]", before.join(","))),
             control: None,
             shows,
             service,
@@ -260,11 +264,13 @@ impl Drill {
     }
 
     /// Runs it as the design is, then with the advice carried out; if that is not enough, with
-    /// the advice of all `other` findings too.
+    /// the advice of all `other` findings too. `None`: what it shows has another cause as well,
+    /// and proves nothing of this one: it comes without the last fault, or the others' advice
+    /// alone ends it.
     ///
     /// # Errors
     /// What the runs refuse.
-    pub(super) fn prove(&self, other: &[String], run: Run<'_>) -> Result<Proof, String> {
+    pub(super) fn prove(&self, other: &[String], run: Run<'_>) -> Result<Option<Proof>, String> {
         let control = self.control.as_ref();
         let control = control.map(|set| run(&[&self.sets[..], std::slice::from_ref(set)].concat()));
         let control = control.transpose()?.map(|record| record.digest);
@@ -275,7 +281,11 @@ impl Drill {
         };
         let as_written = tell(self.sets.clone())?;
         let Some(advice) = &self.advice else {
-            return Ok(Proof { as_written, with_advice: None, with_all: None });
+            let spared = self.spared.iter().map(std::slice::from_ref);
+            let spared = spared.map(|spared| tell([&self.sets[..], spared].concat())).next();
+            let is_masked = spared.transpose()?.is_some_and(|told| told.seen);
+            let proof = Proof { as_written, with_advice: None, with_all: None };
+            return Ok((!is_masked).then_some(proof));
         };
         let with_advice = tell([&self.sets[..], advice].concat())?;
         // Any change at all would differ from a control.
@@ -283,7 +293,10 @@ impl Drill {
             true => Some(tell([&self.sets[..], other, advice].concat())?),
             false => None,
         };
-        Ok(Proof { as_written, with_advice: Some(with_advice), with_all })
+        if with_all.is_some() && !tell([&self.sets[..], other].concat())?.seen {
+            return Ok(None);
+        }
+        Ok(Some(Proof { as_written, with_advice: Some(with_advice), with_all }))
     }
 
     /// Whether a record shows the consequence, and what it shows; `control` is that run's digest.
@@ -436,7 +449,7 @@ fn counted(count: u64, one: &str, many: &str) -> String {
 
 /// For people: tenths below ten seconds, whole seconds above.
 pub(super) fn seconds(span: SimDuration) -> String {
-    let tenths = (span.as_nanos() + 50_000_000) / 100_000_000;
+    let tenths = span.as_nanos().saturating_add(50_000_000) / 100_000_000;
     match (tenths / 10, tenths % 10) {
         (whole @ 0..10, part) if part != 0 => format!("{whole}.{part}"),
         (whole, part) => (whole + u64::from(5 <= part)).to_string(),

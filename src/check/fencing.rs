@@ -6,7 +6,7 @@
 
 use super::Family;
 use super::design::{Design, Nameservice};
-use super::drill::{ACTIVE, Drill, Load, Shows, admin, fault, hadoop};
+use super::drill::{ACTIVE, Drill, Load, Shows, fault, hadoop};
 use super::finding::{Finding, Rule, Severity};
 use crate::scenario::Said;
 use crate::scenario::fencing::{Line, lines};
@@ -394,22 +394,25 @@ impl Fencing<'_> {
     }
 
     fn script(&self) -> Option<Finding> {
-        let command = self.methods.iter().find_map(|method| match method {
-            Method::Script(command) => Some(command),
-            Method::Ssh | Method::Nothing | Method::Class | Method::Unreadable(_) => None,
-        })?;
+        // What stands behind a method that always succeeds is never run.
+        let mut tried = self.methods.iter().skip_while(|method| {
+            matches!(method, Method::Ssh | Method::Class | Method::Unreadable(_))
+        });
+        let Some(Method::Script(command)) = tried.next() else { return None };
+        let has_fallback = tried.any(|method| *method != Method::Ssh);
+        let (does, outcome) = if has_fallback { ("hangs", "hang") } else { ("fails", "failure") };
+        let or = if has_fallback { "" } else { " or hangs" };
         let finding = Finding::about(&SCRIPT, self.said()).says(
             format!(
-                "Unknown: if `{command}` fails or hangs while the old active's host is dead, \
-                 nobody is promoted. Here it is taken to succeed."
+                "Unknown: if `{command}` {does}{or} while the old active's host is dead, nobody is \
+                 promoted. Here it is taken to succeed."
             ),
             "try the command against a host without power, and look at its exit status",
         );
-        let faults = [
-            admin("fencing-scripts", &["failure"], "5s"),
-            fault("power-loss", "active-namenode", "10s", "never"),
-        ];
-        let injury = "the active NameNode's host loses power, and the script fails";
-        self.shown(finding, Drill::new(injury, self.writers(), &faults, Shows::Outage))
+        let lost = [fault("power-loss", "active-namenode", "10s", "never")];
+        let injury = format!("{POWER_LOSS}, and the script {does}");
+        let drill = Drill::new(&injury, self.writers(), &lost, Shows::Outage);
+        let ends = hadoop("hadr.fencing.shell.outcomes", &format!("{command} => {outcome}"));
+        self.shown(finding, drill.set(ends))
     }
 }

@@ -118,6 +118,9 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
                     }));
                 }
             }
+        } else if let Some(bare) = name.strip_prefix("zookeeper.") {
+            // The name of the system property: `QuorumPeerConfig` puts that word before each line.
+            found.extend(zookeeper.contains_key(bare).then(|| misspelt(said, bare)));
         } else if !name.contains('.') && design.words.role(name).is_none() {
             let near = servers.iter().filter(|known| is_near(name, known, 2));
             let known = zookeeper.contains_key(name);

@@ -112,7 +112,8 @@ impl Checked {
     pub fn count(&self, severity: Severity) -> usize {
         self.findings.iter().filter(|finding| finding.rule.severity == severity).count()
     }
-    /// Runs the drill of one finding, if it has one.
+
+    /// Runs the drill of one finding, if it has one that no other finding masks.
     ///
     /// # Errors
     /// What the runs refuse.
@@ -121,6 +122,6 @@ impl Checked {
         let others = self.findings.iter().enumerate().filter(|(at, _)| *at != finding);
         let others = others.filter_map(|(_, other)| other.drill.as_ref());
         let changes: Vec<String> = others.flat_map(Drill::changes).cloned().collect();
-        drill.prove(&changes, run).map(Some)
+        drill.prove(&changes, run)
     }
 }

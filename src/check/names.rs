@@ -10,7 +10,7 @@ use std::net::IpAddr;
 use super::Family;
 use super::design::{Design, Origin};
 use super::drill::{Drill, FAULTS, Load, Shows, fault};
-use super::failover::same_host;
+use super::failover::{same_host, works};
 use super::finding::{Finding, Rule, Severity};
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
@@ -108,7 +108,9 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 /// The journals come back at once, elsewhere; the fault lasts as long as JVMs keep an address.
 fn pods_replaced(design: &Design<'_>) -> Option<Drill> {
     let services = design.nameservices();
-    let service = services.iter().find(|one| one.filer.is_none() && !one.journals.is_empty())?;
+    let mut on_journals =
+        services.iter().filter(|one| one.filer.is_none() && !one.journals.is_empty());
+    let service = on_journals.find(|one| works(design, one))?;
     let remembered = |span| fault("new-address", "jn-majority", "10s", span);
     let injury = "the pods of most JournalNodes are replaced";
     let shows = Shows::Silence(SimDuration::from_secs(30));

@@ -173,6 +173,9 @@ const SOCKET_TIMEOUT: &str = "metastore.client.socket.timeout";
 /// Longer than that nobody waits who looks at a screen.
 const PATIENCE_MAX: SimDuration = SimDuration::from_secs(120);
 const SOUND_TIMEOUT: &str = "60s";
+/// Who has given up may try the same host next, for as long as its kernel does.
+const CONNECT_TIMEOUT: &str = "metastore.client.connection.timeout";
+const SOUND_CONNECT: &str = "10s";
 /// Longer than that no dead server should get clients.
 const DELAY_LOOP_MAX: SimDuration = SimDuration::from_secs(20);
 /// Whoever looks at all has seen a dead server by then.
@@ -267,7 +270,7 @@ fn patient(design: &Design<'_>) -> Option<Finding> {
     metastores.next()?; // without another one patience is of no use
     let silent = [fault("silence", "busiest-metastore", "10s", "never")];
     let injury = "a Metastore's host is silent";
-    let drill = Drill::new(injury, Load::Tables, &silent, Shows::SomeWait);
+    let drill = Drill::new(injury, Load::Tables, &silent, Shows::Trouble(PATIENCE_MAX));
     let waits = match patience {
         SimDuration::MAX => "without a limit before it".to_string(),
         _ => format!("for {} s before it", seconds(patience)),
@@ -277,9 +280,13 @@ fn patient(design: &Design<'_>) -> Option<Finding> {
             "When a Metastore's host is lost, whoever was talking to it waits {waits} tries the \
              other one."
         ),
-        format!("{} = {SOUND_TIMEOUT}", design.name_of(&reads)),
+        format!(
+            "{} = {SOUND_TIMEOUT}\n{CONNECT_TIMEOUT} = {SOUND_CONNECT}",
+            design.name_of(&reads)
+        ),
     );
-    let advice = vec![format!("config.hive.{SOCKET_TIMEOUT}={SOUND_TIMEOUT}")];
+    let advice = [(SOCKET_TIMEOUT, SOUND_TIMEOUT), (CONNECT_TIMEOUT, SOUND_CONNECT)];
+    let advice = advice.map(|(key, span)| format!("config.hive.{key}={span}")).to_vec();
     Some(finding.shown_by(drill.advice(advice)))
 }
 
@@ -467,7 +474,7 @@ fn directors(design: &Design<'_>) -> Vec<Finding> {
     }
     let silent = [fault("silence", "busiest-metastore", "10s", "never")];
     let injury = "a Metastore's host is silent";
-    let drill = Drill::new(injury, Load::Tables, &silent, Shows::SomeWait);
+    let drill = Drill::new(injury, Load::Tables, &silent, Shows::Trouble(PATIENCE_MAX));
     let advice = vec![format!("config.keepalived.{}=1", quoted(EXPIRE))];
     found.push(finding.shown_by(drill.advice(advice)));
     found
@@ -537,7 +544,7 @@ fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
         faults.push(promotion(replica, "15s"));
     }
     let injury = "the primary database hangs, is switched off and replaced";
-    let drill = Drill::new(injury, Load::Tables, &faults, Shows::SomeWait);
+    let drill = Drill::new(injury, Load::Tables, &faults, Shows::Trouble(PATIENCE_MAX));
     // A pool tests what nobody has used for half a second: busy clients are sure to meet the rest.
     let busy = "workload=[{service=\"hms-ddl\",clients=6,pace=\"100ms\"}]";
     let drill = drill.set(busy.to_string());

@@ -7,10 +7,11 @@
 
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
-use super::drill::{Drill, Load, Shows, fault, hadoop, seconds};
+use super::drill::{Drill, Load, Shows, fault, hadoop, seconds, zookeeper};
 use super::finding::{Finding, Rule, Severity};
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
+use crate::scenario::said::Reads;
 
 pub(super) const SESSION: &str = "ha.zookeeper.session-timeout.ms";
 const HEALTH: &str = "ha.health-monitor.rpc-timeout.ms";
@@ -218,17 +219,39 @@ impl View<'_> {
         if SESSION_LEAST <= given {
             return None;
         }
-        let drill = self.freeze(given.saturating_add(s(4)), Shows::Failover);
+        Some(self.session_short(&reads, said, (given, most)))
+    }
+
+    /// `most`: what the servers grant at most.
+    fn session_short(
+        &self,
+        reads: &Reads,
+        said: Option<&Said>,
+        (given, most): (SimDuration, SimDuration),
+    ) -> Finding {
+        // A session ends at a tick. It outlives two thirds of itself, less a second to reconnect.
+        let server = self.design.of_role("zookeeper").next();
+        let tick = server.and_then(|server| self.design.reads(server, "tickTime").span);
+        let still =
+            given.saturating_add(tick.unwrap_or_default()).saturating_add(s(1).scaled(1, 10));
+        let enough = s(still.saturating_add(s(1)).scaled(3, 2).as_millis().div_ceil(1_000));
+        let enough = enough.max(SESSION_STOCK);
+        let millis = enough.as_millis().to_string();
+        let mut instead = format!("{} = {millis}", self.design.name_of(reads));
+        let mut advice = vec![hadoop(&reads.name, &millis)];
+        if most < enough {
+            instead.push_str(&format!("\nmaxSessionTimeout = {millis}, in zoo.cfg"));
+            advice.push(zookeeper("maxSessionTimeout", &millis));
+        }
         let finding = Finding::about(&SHORT, said).says(
             format!(
                 "When the active NameNode's host stands still for more than {} s (a snapshot, a \
                  migration, a busy disk), a healthy NameNode is fenced and replaced.",
                 seconds(given.scaled(2, 3))
             ),
-            format!("{} = {better}", self.design.name_of(&reads)),
+            instead,
         );
-        let advice = vec![hadoop(&reads.name, "20000")];
-        Some(finding.shown_by(drill.advice(advice)))
+        finding.shown_by(self.freeze(still, Shows::Failover).advice(advice))
     }
 
     /// `range`: the line that moved it.
@@ -256,7 +279,8 @@ impl View<'_> {
 
     fn health(&self) -> Option<Finding> {
         let reads = self.design.reads(self.service.namenodes[0], HEALTH);
-        let span = reads.span.filter(|span| *span < HEALTH_LEAST && !reads.stock)?;
+        let span =
+            reads.span.filter(|span| !span.is_zero() && *span < HEALTH_LEAST && !reads.stock)?;
         let pause = span.saturating_add(s(3));
         let injury = format!("the active NameNode collects garbage for {} s", seconds(pause));
         let fault = fault("pause", "active-namenode", "10s", &format!("{pause}s"));
@@ -323,7 +347,7 @@ impl View<'_> {
             ),
             format!("{RPC} = {} or more, or on clients only", longest.as_millis()),
         );
-        let advice = hadoop(&rpc.name, &longest.times(2).as_millis().to_string());
+        let advice = hadoop(&rpc.name, &longest.as_millis().to_string());
         Some(finding.shown_by(drill.advice(vec![advice])))
     }
 

@@ -98,7 +98,11 @@ const CASES: &[(&str, Case)] = &[
         "timeouts/session-out-of-range",
         Set(BASE, &["config.hdfs.ha.zookeeper.session-timeout.ms=1000"]),
     ),
-    ("timeouts/session-short", Set(BASE, &["config.hdfs.ha.zookeeper.session-timeout.ms=4500"])),
+    ("timeouts/session-short", Set(BASE, &["config.hdfs.ha.zookeeper.session-timeout.ms=4900"])),
+    (
+        "timeouts/session-short",
+        Lines(&["zoo.tickTime = 200", "ha.zookeeper.session-timeout.ms = 4000"]),
+    ),
     (
         "timeouts/health-check-short",
         Set(BASE, &["config.hdfs.ha.health-monitor.rpc-timeout.ms=5000"]),
@@ -133,6 +137,10 @@ const CASES: &[(&str, Case)] = &[
     ("statements/one-metastore", Set(STACK, &["topology.roles.metastore=1"])),
     ("statements/one-database", Set(STACK, &[])),
     ("statements/patient-clients", Set(STACK, &[])),
+    (
+        "statements/patient-clients",
+        Set(STACK, &["config.hive.metastore.client.socket.timeout=180s"]),
+    ),
     ("statements/one-catalogd", Set(STACK, &[])),
     (
         "statements/commits-soon-alone",
@@ -173,6 +181,7 @@ const CASES: &[(&str, Case)] = &[
     ("disks/shared-directory", Field("52-a-directory-for-two")),
     ("disks/one-replica", Field("38-two-sites-by-rsync")),
     ("fencing/script-unknown", Field("13-patient-connections")),
+    ("fencing/script-unknown", Lines(&["dfs.ha.fencing.methods = shell(x)\nshell(/bin/true)"])),
     ("names/addresses-move", Field("19-pods")),
     (
         "timeouts/session-of-hadoop-2",
@@ -264,7 +273,7 @@ fn proved(id: &str, case: &Case, registry: &Arc<Registry>, words: &Vocabulary) -
     };
     match checked.prove(finding, &run) {
         Err(why) => Some(format!("{id}: {why}")),
-        Ok(None) => Some(format!("{id}: no drill")),
+        Ok(None) => Some(format!("{id}: no proof")),
         Ok(Some(proof)) if proof.holds() => None,
         Ok(Some(proof)) => Some(format!("{id}: {proof:#?}")),
     }
@@ -294,19 +303,25 @@ Made from the rules themselves; `hadr list checks` prints them in short.
 * *Warning*: a failure costs more than it must, or the next one finds no spare.
 * *Note*: as upstream ships it, and not what most people think.
 
-`--prove` runs the scenario behind a finding, and once more with the advice carried out. A finding
+`--prove` runs the scenario behind a finding, and once more with the advice carried out, or, where
+no scenario can express that, without its last fault. A finding goes without proof where another one
+masks it: the consequence comes without that fault too, or the other one's advice alone ends it. It
 goes without its scenario where the files lack what that needs: a NameNode, say, beside a zoo.cfg;
 and in a design that speaks of one of its clients by name. A misspelt or overruled line has one only
 if it sets a timer that every failover feels (the session, the pace of health checks or of tailing,
 the time-out of a connect): the run must be that of the value that counts, and another one once the
 line is heard. That Hadoop passes the line over, the run takes from the import.
 
+Three proofs show the consequence of a fault that stands for the line, and do not depend on the line:
+`disks/temporary-directory` (a disk is wiped), `stock/edits-beside-images` (it stalls), and
+`names/addresses-move` (old addresses are kept for 30 s, and then for 5).
+
 Rules without a tick rest on upstream's source:
 
 * `clients/no-proxy-provider`, `keys/not-a-number`: the process fails while it reads its files. A
   scenario could only be told to fail, and would prove nothing.
-* `keys/other-release`, `names/suffix-of-nobody`: these are keys that no model reads, or that say
-  who runs where; no value set over the design would make the line heard.
+* `keys/other-release`, `names/suffix-of-nobody`: only another release or placement would make the
+  line heard, and that changes much else.
 * `failover/zookeeper-strangers`, `names/one-namenode-two-hosts`: the cost depends on what answers
   to the other name, if anything does, and the files do not say.
 * `voters/oracle`: it depends on the program that writes the oracle's file; the model has none.
@@ -377,6 +392,18 @@ fn nothing_false_is_said_of_the_built_in_designs() {
         }
     }
     expect_file!["golden/weak-points.txt"].assert_eq(&page);
+}
+
+/// Without a fencing method nobody is ever served: a wiped disk adds nothing to that.
+#[test]
+fn what_would_happen_anyway_is_no_proof() {
+    let registry = Arc::new(Registry::builtin());
+    let words = Vocabulary::of(&registry);
+    let (id, masked) = (
+        "disks/temporary-directory",
+        Lines(&["!dfs.journalnode.edits.dir", "!dfs.ha.fencing.methods"]),
+    );
+    assert_eq!(proved(id, &masked, &registry, &words), Some(format!("{id}: no proof")));
 }
 
 #[test]

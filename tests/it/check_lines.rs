@@ -155,7 +155,27 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
         "disks/shared-directory",
         &["-initializeSharedEdits"],
     ),
+    (&["dfs.ha.fencing.methods = shell(x)"], "fencing/script-unknown", &["`x` fails or hangs"]),
+    (
+        &["dfs.ha.fencing.methods = shell(x)\nshell(/bin/true)"],
+        "fencing/script-unknown",
+        &["`x` hangs", "!fails"],
+    ),
+    (
+        &["zoo.tickTime = 200", "ha.zookeeper.session-timeout.ms = 4000"],
+        "timeouts/session-short",
+        &["session-timeout.ms = 10000\nmaxSessionTimeout = 10000"],
+    ),
+    (
+        &[
+            "ipc.client.connect.retry.interval = 10000",
+            "ipc.client.connect.max.retries = 2147483647",
+        ],
+        "timeouts/retry-slow",
+        &["2147483647 repeats"],
+    ),
     // Dangers that a line hides.
+    (&["zoo.zookeeper.forceSync = no"], "keys/misspelt", &["instead: forceSync = no"]),
     (&["dfs.ha.fencing.methods = sshfence()"], "fencing/unreadable", &["\"sshfence()\""]),
     (
         &["dfs.ha.fencing.methods.ns1.nn2 = sshfence"],
@@ -229,6 +249,10 @@ const SPARED: &[(&[&str], &str)] = &[
         &["dfs.client.failover.proxy.provider.ns1 = a.RequestHedgingProxyProvider"],
         "stock/clients-wait",
     ),
+    (&["zoo.zookeeper.forceSync = no"], "disks/zookeeper-without-sync"),
+    (&["zoo.zookeeper.snapshot.trust.empty = true"], "disks/zookeeper-trusts-empty"),
+    (&["ha.health-monitor.rpc-timeout.ms = 0"], "timeouts/health-check-short"),
+    (&["dfs.ha.fencing.methods = shell(/bin/true)\nshell(x)"], "fencing/script-unknown"),
     (&["dfs.ha.tail-edits.period = 1m"], "keys/not-a-number"),
     (&["ha.zookeeper.session-timeout.ms = 10000"], "timeouts/session-short"),
     (&["ha.zookeeper.session-timeout.ms = 3000000000"], "timeouts/session-out-of-range"),

@@ -324,7 +324,7 @@ impl Importer<'_> {
             self.notes.push((line.place, note.to_string()));
             return Ok(false);
         }
-        let name = line.key.strip_prefix("zookeeper.").unwrap_or(&line.key);
+        let name = line.key.as_str();
         for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper") {
             let Some(found) = find(&keys.rows, name) else { continue };
             // -1 says what the stock value says.

@@ -13,7 +13,7 @@ pub mod namenode;
 pub use self::{client::*, datanode::*, failover::*, journal::*, namenode::*};
 pub use crate::clients::hadoop_ipc_keys::{HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_MENDED};
 
-use crate::engine::config::Key;
+use crate::engine::config::{Config, Key, KeySpec};
 
 const TABLES: [&[&dyn Key]; 11] = [
     journal::ALL,
@@ -55,3 +55,11 @@ const fn joined() -> [&'static dyn Key; ROWS] {
 
 /// Every row of HDFS, table by table.
 pub const ALL: &[&dyn Key] = &joined();
+
+/// A count that is fixed in 3.3, at what has become its key's stock value.
+pub(super) fn since_3_4(config: &Config, key: &KeySpec<u64>) -> u64 {
+    match config.profile() == HADOOP_3_3 {
+        true => Config::stock(HADOOP_3_4).get(key),
+        false => config.get(key),
+    }
+}

@@ -92,11 +92,11 @@ key_table! {
         sweep: ("no", "yes"),
         mechanism: "zookeeper/client-port",
     }
-    /// Limit of opening a connection to an election port; milliseconds.
+    /// Limit of opening a connection to an election port; milliseconds. 0 is no limit.
     CNX_TIMEOUT: SimDuration {
         name: "cnxTimeout",
         unit: Millis,
-        zero: Refused,
+        zero: Unlimited,
         stock: &[(ZOOKEEPER_3_8, ms(5_000))],
         sweep: (ms(500), ms(60_000)),
         mechanism: "zookeeper/election-port",

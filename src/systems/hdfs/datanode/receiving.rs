@@ -58,8 +58,11 @@ impl Node {
         let number = self.next();
         let mirror = targets.split_first().map(|(next, _)| {
             let extension = READ_TIMEOUT_EXTENSION_MS * targets.len() as u64;
+            // `DataXceiver.writeBlock` adds it even to the 0 that means no limit.
+            let written =
+                Some(self.options.socket_timeout).filter(|span| *span != SimDuration::MAX);
             let patience =
-                self.options.socket_timeout.saturating_add(SimDuration::from_millis(extension));
+                written.unwrap_or_default().saturating_add(SimDuration::from_millis(extension));
             let to = Some(ctx.connect::<DataTransfer>(next, DATA_PORT));
             let silence = ctx.arm(patience, Tag::with(tags::MIRROR, number));
             Mirror { process: next, conn: to, patience, silence }

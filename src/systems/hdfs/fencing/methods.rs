@@ -199,7 +199,7 @@ impl Shells {
 fn parse_row(line: &str, span: SimDuration) -> Result<(String, Shell), String> {
     let wrong =
         || format!("expected \"command => success|failure|hang [after SPAN]\" in \"{line}\"");
-    let (command, outcome) = line.split_once("=>").ok_or_else(wrong)?;
+    let (command, outcome) = line.rsplit_once("=>").ok_or_else(wrong)?;
     let (end, after) = match outcome.split_once(" after ") {
         Some((end, text)) => (end, crate::engine::config::parse_span(text, None)?),
         None => (outcome, span),

@@ -123,7 +123,7 @@ impl Options {
             config.get(HADR_JOURNALNODE_HEAP) / 1_000_000 * u64::from(share.0)
         };
         let transfer = config.get(keys::DFS_EDIT_LOG_TRANSFER_TIMEOUT);
-        let handlers = config.get(keys::DFS_JOURNALNODE_HANDLER_COUNT);
+        let handlers = keys::since_3_4(config, keys::DFS_JOURNALNODE_HANDLER_COUNT);
         Options {
             handlers: u32::try_from(handlers).unwrap_or(u32::MAX).max(1),
             backlog: listen_backlog(config),

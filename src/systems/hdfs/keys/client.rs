@@ -101,7 +101,8 @@ key_table! {
         mechanism: "hdfs/pipeline",
     }
     /// How long a client waits for a DataNode, and a DataNode for the next; milliseconds. Five
-    /// seconds more for each DataNode behind. 0 is no limit.
+    /// seconds more for each DataNode behind. 0 is no limit to a client, and leaves a DataNode
+    /// those seconds alone.
     DFS_CLIENT_SOCKET_TIMEOUT: SimDuration {
         name: "dfs.client.socket-timeout",
         deprecated: &["dfs.socket.timeout"],

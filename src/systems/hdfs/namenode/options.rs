@@ -140,6 +140,8 @@ impl Options {
         rules.reads_or_fails |= is_mended;
         let count = |key| usize::try_from(config.get(key)).unwrap_or(usize::MAX);
         let small = |key| u32::try_from(config.get(key)).unwrap_or(u32::MAX).max(1);
+        let queue =
+            keys::since_3_4(config, keys::DFS_NAMENODE_EDITS_ASYNCLOGGING_PENDING_QUEUE_SIZE);
         let checkpoint_txns = config.get(keys::DFS_NAMENODE_CHECKPOINT_TXNS);
         let checkpoint_period = config.get(keys::DFS_NAMENODE_CHECKPOINT_PERIOD);
         let quiet = config.get(keys::DFS_NAMENODE_CHECKPOINT_CHECK_QUIET_MULTIPLIER);
@@ -149,8 +151,7 @@ impl Options {
         let trash_period = minutes(keys::FS_TRASH_CHECKPOINT_INTERVAL);
         Options {
             asynclogging: config.get(keys::DFS_NAMENODE_EDITS_ASYNCLOGGING),
-            queue_limit: count(keys::DFS_NAMENODE_EDITS_ASYNCLOGGING_PENDING_QUEUE_SIZE)
-                .max(EDITS_PER_CALL_MAX),
+            queue_limit: usize::try_from(queue).unwrap_or(usize::MAX).max(EDITS_PER_CALL_MAX),
             edits_dir_minimum: count(keys::DFS_NAMENODE_EDITS_DIR_MINIMUM),
             tailer: TailerOptions {
                 period: config.get(keys::DFS_HA_TAIL_EDITS_PERIOD),
