@@ -6,7 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use super::id::{EventId, InterfaceId, ProcessId, ResourceId};
+use super::id::{EventId, HostId, InterfaceId, ProcessId, ResourceId};
+use super::net::Between;
 use super::process::{Mark, Tag, Turn};
 use super::time::{SimDuration, SimTime};
 
@@ -30,6 +31,8 @@ pub enum What {
         /// Whether it asked or answered.
         turn: Option<Turn>,
     },
+    /// A connection to this one was made. Its gate is what last opened the way there, or the port.
+    Connected(ProcessId),
     /// Another outcome of a connection.
     Connection(&'static str),
     /// A disk operation ended.
@@ -70,6 +73,17 @@ pub struct Cause {
     pub gate: EventId,
 }
 
+impl Cause {
+    /// Who reached whom, if it is a connection that was made or a question that came over one.
+    const fn reached(&self) -> Option<(ProcessId, ProcessId)> {
+        if let What::Connected(peer) = self.what {
+            return Some((self.process, peer));
+        }
+        let What::Message { from, turn: Some(Turn::Asks(_)), .. } = self.what else { return None };
+        Some((from, self.process))
+    }
+}
+
 /// Causes from the moment of recording on.
 #[derive(Clone, Default)]
 pub(super) struct Causes {
@@ -80,6 +94,17 @@ pub(super) struct Causes {
     ring: Ring,
     marks: Vec<(EventId, Mark)>,
     overflowed: bool,
+    /// Whom each heal let meet again.
+    heals: Vec<(EventId, Healed)>,
+}
+
+/// Who can meet again.
+#[derive(Clone)]
+pub(super) enum Healed {
+    /// Those whom a cut had parted.
+    Cut(Between<HostId>),
+    /// This one and everybody.
+    Host(HostId),
 }
 
 /// Causes in the order of their events. It grows without moving what it has.
@@ -215,6 +240,21 @@ impl Causes {
         }
     }
 
+    pub(super) fn healed(&mut self, event: EventId, healed: Healed) {
+        if self.recording {
+            self.heals.push((event, healed));
+        }
+    }
+
+    /// What last let two hosts meet again; 0: nothing had parted them.
+    pub(super) fn healed_between(&self, [one, other]: [HostId; 2]) -> EventId {
+        let parted = self.heals.iter().rfind(|(_, healed)| match healed {
+            Healed::Cut(between) => between.covers(one, other) || between.covers(other, one),
+            Healed::Host(host) => [one, other].contains(host),
+        });
+        parted.map_or(EventId(0), |(event, _)| *event)
+    }
+
     /// Every event so far, in order.
     pub(super) fn all(&self) -> impl Iterator<Item = (EventId, &Cause)> {
         (self.first..).map(EventId).zip(self.ring.iter())
@@ -240,6 +280,7 @@ impl Causes {
         let mut at = end;
         let mut gate = EventId(0);
         let mut questions: Vec<EventId> = Vec::new(); // of answers passed, the innermost last
+        let mut heard_last: BTreeMap<ProcessId, ProcessId> = BTreeMap::new();
         while let Some(cause) = self.get(at) {
             if cause.at <= onset {
                 break;
@@ -249,7 +290,14 @@ impl Causes {
             }
             questions.extend(self.question_of(at, cause));
             let earlier = questions.iter().copied().fold(cause.cause, EventId::max);
-            gate = gate.max(cause.gate);
+            if let What::Message { from, .. } = cause.what {
+                heard_last.entry(cause.process).or_insert(from);
+            }
+            // That somebody was reached again explains nothing, if nobody was waiting for it and
+            // another one answered in the end.
+            let reached = cause.reached().filter(|_| cause.gate <= cause.cause);
+            let is_detour = reached.is_some_and(|(by, whom)| heard_last.get(&by) != Some(&whom));
+            gate = if is_detour { gate } else { gate.max(cause.gate) };
             let after_gate = earlier < gate && gate < at;
             let next = if after_gate { gate } else { earlier };
             if gate >= at || after_gate {
@@ -257,6 +305,7 @@ impl Causes {
             }
             if after_gate {
                 questions.clear(); // whoever opened it was not asked
+                heard_last.clear();
             }
             let from = self.get(next).map_or(onset, |earlier| earlier.at.max(onset));
             path.stretches.push(Stretch {

@@ -4,7 +4,7 @@
 //! Never here: when they happen and why (that is `faults` and the runner).
 //! Modelled on: kill(1), a hypervisor's pause, netfilter, a rack's power switch.
 
-use super::cause::What;
+use super::cause::{Healed, What};
 use super::core::{Delivery, Life, Parked};
 use super::event::Event;
 use super::host::Pace;
@@ -109,6 +109,7 @@ impl World {
         for process in self.processes_on(host) {
             self.core.unpark(process);
         }
+        self.core.causes.healed(self.core.event, Healed::Host(host));
         self.core.thawed(host);
         self.heal_paths();
     }
@@ -142,6 +143,9 @@ impl World {
     pub fn silence(&mut self, host: HostId, silent: bool) {
         self.fault_on(host);
         self.core.net.disturb(host, |net| &mut net.silent, silent);
+        if !silent {
+            self.core.causes.healed(self.core.event, Healed::Host(host));
+        }
         self.heal_paths();
     }
 
@@ -185,6 +189,9 @@ impl World {
     /// Heals a cut or an impairment.
     pub fn heal(&mut self, cut: CutId) {
         self.fault_on(HostId(0));
+        if let Some(parted) = self.core.net.parted_by(cut) {
+            self.core.causes.healed(self.core.event, Healed::Cut(parted.clone()));
+        }
         if self.core.net.heal(cut) {
             self.heal_paths();
         }
@@ -266,7 +273,8 @@ impl World {
     /// The wall clock of a host jumps.
     pub fn jump_clock(&mut self, host: HostId, by_ns: i64) {
         self.fault_on(host);
-        self.core.hosts[host.index()].clock.wall_offset_ns += by_ns;
+        let clock = &mut self.core.hosts[host.index()].clock;
+        clock.wall_offset_ns = clock.wall_offset_ns.saturating_add(by_ns);
     }
 
     /// A host's clocks run faster or slower from now on, by so many parts per million. Timers that

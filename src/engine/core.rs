@@ -125,6 +125,8 @@ pub(super) struct Listener {
     pub(super) interface: super::id::InterfaceId,
     /// How many connections may wait for `accept`.
     pub(super) backlog: u32,
+    /// The event that opened it.
+    pub(super) since: EventId,
 }
 
 #[derive(Clone)]
@@ -415,6 +417,7 @@ impl Core {
                 place: slot.index,
                 turn: self.slabs.turn(slot),
             },
+            Input::Connection(_, ConnEvent::Connected) => What::Connected(ProcessId(bound.detail)),
             Input::Connection(_, event) => What::Connection(event.word()),
             Input::Flow(..) => What::Flow,
             Input::Admin(_) => What::Admin,

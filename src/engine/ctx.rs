@@ -159,7 +159,7 @@ impl<'a> Ctx<'a> {
     pub fn listen_up_to<I: Interface>(&mut self, port: Port, backlog: u32) {
         let interface = self.core.slabs.interface::<I>();
         let backlog = backlog.min(ACCEPT_BACKLOG_MAX);
-        self.ask(Effect::Listen(Listener { port, interface, backlog }));
+        self.ask(Effect::Listen(Listener { port, interface, backlog, since: self.event() }));
     }
 
     /// Closes a port; what is connected stays.

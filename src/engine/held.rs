@@ -218,8 +218,8 @@ impl Core {
     pub(super) fn apply(&mut self, process: ProcessId, effect: Effect) -> Option<Crash> {
         match effect {
             Effect::Send { conn, message, gate } => {
-                let gate = gate.and_then(|gate| self.gates.get(&(process, gate)).copied());
-                self.send(conn, message, gate.unwrap_or(EventId(0)));
+                let gate = gate.map_or(EventId(0), |gate| self.opened((process, gate), conn));
+                self.send(conn, message, gate);
             }
             Effect::Close { conn, abort } => self.close(conn, abort),
             Effect::Listen(listener) => {

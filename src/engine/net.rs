@@ -227,6 +227,11 @@ impl Net {
         id
     }
 
+    /// Whom a cut parts, while it lasts.
+    pub(super) fn parted_by(&self, id: CutId) -> Option<&Between<HostId>> {
+        self.cuts.iter().find(|(cut, _)| *cut == id).map(|(_, between)| between)
+    }
+
     pub(super) const fn next_cut(&mut self) -> CutId {
         let id = CutId(self.cut_next);
         self.cut_next += 1;

@@ -26,7 +26,7 @@ use super::dice::{Noise, Purpose};
 use super::event::{Event, Kind};
 use super::id::{EventId, HostId, InterfaceId, ProcessId};
 use super::limits::{CONNECTIONS_MAX, SOCKET_BUFFER_BYTES_MAX};
-use super::process::{Conn, ConnEvent, Input, Port, Slot};
+use super::process::{Conn, ConnEvent, Gate, Input, Port, Slot};
 use super::time::{SimDuration, SimTime};
 
 /// `tcp_syn_retries`: again after 1, 3, 7, 15, 31, 63 s; given up after 127 s.
@@ -157,12 +157,12 @@ impl Core {
         let state = &self.processes[process.index()];
         match self.listener(process, port).filter(|_| state.alive) {
             None => self.transmit((at, 1), Kind::Refused, u32::MAX, EventId(0)),
-            Some(Listener { interface, .. }) => {
+            Some(&Listener { interface, since, .. }) => {
                 assert!(
-                    *interface == self.conns[at].interface,
+                    interface == self.conns[at].interface,
                     "{} speaks {} on port {}, its client {}",
                     state.name,
-                    self.slabs.name(*interface),
+                    self.slabs.name(interface),
                     port.0,
                     self.slabs.name(self.conns[at].interface)
                 );
@@ -170,7 +170,9 @@ impl Core {
                 connection.established = true;
                 connection.open[1] = true;
                 self.ipvs.made(at, connection.generation);
-                self.transmit((at, 1), Kind::Connected, u32::MAX, self.led_by(at));
+                let healed = self.causes.healed_between(self.path_of(at, 0));
+                let gate = self.led_by(at).max(since).max(healed);
+                self.transmit((at, 1), Kind::Connected, u32::MAX, gate);
                 // The client's ACK opens the stream towards the server.
                 self.transmit((at, 0), Kind::Accepted, u32::MAX, EventId(0));
             }
@@ -261,15 +263,26 @@ impl Core {
         self.conns[split(end).0].interface
     }
 
+    /// What last opened a gate that an answer names, or else the way for that answer.
+    pub(super) fn opened(&self, gate: (ProcessId, Gate), conn: Conn) -> EventId {
+        let opened = self.gates.get(&gate).copied().unwrap_or_default();
+        match self.causes.recording() && conn.slot() < self.conns.len() {
+            true => opened.max(self.causes.healed_between(self.path_of(conn.slot(), 0))),
+            false => opened,
+        }
+    }
+
     /// Whom a segment to `end` reaches.
     pub(super) fn process_at(&self, end: u32) -> ProcessId {
         let (slot, side) = split(end);
         self.conns[slot].processes[side]
     }
 
-    /// What the client sent before it was connected.
-    fn flush_early(&mut self, slot: usize) {
+    /// What the client sent before it was connected has waited for the same gate.
+    fn flush_early(&mut self, slot: usize, gate: u32) {
         if self.conns[slot].streams[0].is_stalled() {
+            let early = &mut self.conns[slot].streams[0].waiting().stalled;
+            early.iter_mut().for_each(|segment| segment.gate = segment.gate.max(gate));
             self.flush_stalled(slot, 0);
         }
     }

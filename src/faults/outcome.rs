@@ -47,6 +47,14 @@ pub enum Unstruck {
     NoCopy,
     /// Too few answered to its target to be parted like that.
     TooFew,
+    /// Nobody is on the other side of it.
+    NoOther,
+    /// Its target keeps no files of that kind.
+    NoFiles,
+    /// Its command does not take these arguments.
+    Refused,
+    /// Nobody is there to carry its command out.
+    NoServant,
     /// Its target could not take it: the process was dead already, say.
     NoEffect,
 }
@@ -60,6 +68,12 @@ impl Unstruck {
             Unstruck::NoMessage => "the message that it lay in wait for never passed",
             Unstruck::NoCopy => "the copy that it restores had not been taken yet",
             Unstruck::TooFew => "too few answered to its target to be parted like that",
+            Unstruck::NoOther => "no other host is on the far side of it",
+            Unstruck::NoFiles => "its target keeps no such files",
+            Unstruck::Refused => {
+                "its command does not take these arguments; see `hadr list commands`"
+            }
+            Unstruck::NoServant => "nobody was there who could carry its command out",
             Unstruck::NoEffect => "its target was already in that state",
         }
     }

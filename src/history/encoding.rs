@@ -10,6 +10,7 @@ use super::fact::{
 };
 use crate::engine::id::ProcessId;
 use crate::engine::note::Note;
+use crate::engine::time::SimDuration;
 
 /// The number of each kind of fact.
 pub mod kind {
@@ -48,8 +49,9 @@ pub mod kind {
     pub const LED: u16 = 32;
     pub const REACHED: u16 = 33;
     pub const FORMATTED: u16 = 34;
+    pub const REPAIRED: u16 = 35;
     /// All numbers lie below.
-    pub const END: u16 = 35;
+    pub const END: u16 = 36;
 }
 
 impl From<Fact> for Note {
@@ -64,6 +66,9 @@ impl From<Fact> for Note {
             }
             Fact::Audited { service, op, present } => {
                 note(kind::AUDITED, [service.0.into(), op.0, present.into(), 0, 0])
+            }
+            Fact::Repaired { service, after } => {
+                note(kind::REPAIRED, [service.0.into(), after.as_nanos(), 0, 0, 0])
             }
             Fact::Found { service, op, parts, of } => {
                 note(kind::FOUND, [service.0.into(), op.0, parts, of, 0])
@@ -248,6 +253,7 @@ impl Fact {
                 stored: d != 0,
             },
             kind::FOUND => Fact::Found { service, op: OpId(b), parts: c, of: d },
+            kind::REPAIRED => Fact::Repaired { service, after: SimDuration::from_nanos(b) },
             kind::OWNED => Fact::Owned {
                 resource,
                 object: ObjectName(b),

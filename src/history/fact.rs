@@ -6,6 +6,7 @@
 
 use crate::engine::digest::name_hash;
 use crate::engine::id::ProcessId;
+use crate::engine::time::SimDuration;
 
 /// A thing that can have one holder: a nameservice's active role, a ZooKeeper ensemble's log.
 /// Dense, given by the builder of the world.
@@ -172,6 +173,13 @@ pub enum Fact {
         parts: u64,
         /// How many there should be.
         of: u64,
+    },
+    /// Somebody has brought back what could be of a service's data that were damaged.
+    Repaired {
+        /// Which service.
+        service: ServiceName,
+        /// How long ago they were damaged.
+        after: SimDuration,
     },
     /// A process took a role.
     RoleClaimed {

@@ -231,6 +231,11 @@ impl Measures {
             if let Some(loss) = self.losses.get_mut(service.0 as usize) {
                 loss.audited(op, present);
             }
+        } else if let Fact::Repaired { service, after } = *fact {
+            if let Some(tracker) = self.services.get_mut(service.0 as usize) {
+                tracker
+                    .repaired(entry, SimTime::START + entry.at.since_start().saturating_sub(after));
+            }
         } else if let Fact::Found { service, op, parts, of } = *fact {
             if let Some(loss) = self.losses.get_mut(service.0 as usize) {
                 loss.found(op, (parts, of));

@@ -16,6 +16,7 @@
 //! Unavailable is the union of the bad intervals, and of the times between the ends of two bad
 //! requests, less than a stability window apart, between which no good one ended: requests that
 //! fail at once add up to the time in which all do.
+//! Data that were damaged are an outage until they are repaired, and no part of unavailable.
 //! A gap between acknowledgements belongs to the faults that struck in it and to the last one
 //! before it.
 //!
@@ -83,8 +84,8 @@ pub struct Outage {
     pub to: SimTime,
     /// From onset to end.
     pub rto: Rto,
-    /// The event of the answer that ended it: the late one, or after a failure the first good one;
-    /// `None`: at the horizon.
+    /// The event of the answer that ended it: the late one; after a failure that client's next good
+    /// one, or anybody's if it has none. `None`: at the horizon.
     pub ended_by: Option<EventId>,
     /// What a new client saw.
     pub first_good: Option<Good>,
@@ -107,6 +108,8 @@ struct Span {
     from: SimTime,
     to: SimTime,
     ended_by: Option<EventId>,
+    /// Whose failure came last, until that one is served: others may have been all the time.
+    awaited: Option<ProcessId>,
     broke: SimTime,
     good_after: Option<Good>,
 }
@@ -238,7 +241,7 @@ impl Tracker {
         self.last_good.insert(request.by, is_good.then_some(request.invoked));
         if is_good {
             let good = Good { invoked: request.invoked, ended: entry.at, event: entry.event };
-            return self.good(good);
+            return self.good(good, request.by);
         }
         let lately = |last: &SimTime| entry.at < *last + self.stability;
         let barren_since = self.bad_last.replace(entry.at).filter(lately);
@@ -250,6 +253,13 @@ impl Tracker {
         if UNSETTLED_MAX <= self.unsettled.len() {
             self.settle();
         }
+    }
+
+    /// What was damaged at `since` is as right now as it could be made.
+    pub(super) fn repaired(&mut self, entry: &Stamped, since: SimTime) {
+        let damage = Span::of(Pending { invoked: since, by: entry.by, good_after: None });
+        let damage = Span { to: entry.at, ended_by: Some(entry.event), ..damage };
+        damage.within(self.horizon).into_iter().for_each(|damage| self.join(damage));
     }
 
     /// A process ended: nobody waits for its requests any more.
@@ -382,7 +392,7 @@ impl Tracker {
     }
 
     /// Requests end in order of time: the first good one after a moment is the one seen first.
-    fn good(&mut self, good: Good) {
+    fn good(&mut self, good: Good, by: ProcessId) {
         while let Some((invoked, op)) = self.without_good.first().copied() {
             if good.invoked < invoked {
                 break;
@@ -399,7 +409,9 @@ impl Tracker {
             span.good_after.get_or_insert(good);
         }
         if let Some(span) = self.joined.last_mut() {
-            span.ended_by.get_or_insert(good.event);
+            if span.awaited.take_if(|awaited| *awaited == by).is_some() || span.ended_by.is_none() {
+                span.ended_by = Some(good.event);
+            }
         }
         self.bad_last = None;
     }
@@ -410,19 +422,22 @@ impl Tracker {
             self.add_bare(since, ended);
         }
         let from = if served { request.invoked + self.noticeable() } else { request.invoked };
-        let ended_by = served.then_some(event);
-        self.add(Span { from, to: ended, ended_by, ..Span::of(request) });
+        let (ended_by, awaited) = (served.then_some(event), (!served).then_some(request.by));
+        self.add(Span { from, to: ended, ended_by, awaited, ..Span::of(request) });
     }
 
     fn add(&mut self, span: Span) {
         let Some(span) = span.within(self.horizon) else { return };
+        self.join(span);
+        self.add_bare(span.from, span.to);
+    }
+
+    fn join(&mut self, span: Span) {
         let stability = self.stability;
         let first = self.joined.partition_point(|other| other.to + stability <= span.from);
         let after = self.joined.partition_point(|other| other.from < span.to + stability);
         let hull = self.joined.drain(first..after.max(first)).fold(span, Span::hull);
         self.joined.insert(first, hull);
-
-        self.add_bare(span.from, span.to);
     }
 
     fn add_bare(&mut self, from: SimTime, to: SimTime) {
@@ -474,6 +489,7 @@ impl Span {
             from: request.invoked,
             to: request.invoked,
             ended_by: None,
+            awaited: None,
             broke: request.invoked,
             good_after: request.good_after,
         }
@@ -496,6 +512,7 @@ impl Span {
             from: self.from.min(other.from),
             to: last.to,
             ended_by: last.ended_by,
+            awaited: last.awaited,
             broke: first.broke,
             good_after: first.good_after,
         }

@@ -296,6 +296,7 @@ impl Behaviour {
             | Fact::Issued { .. }
             | Fact::State { .. }
             | Fact::Found { .. }
+            | Fact::Repaired { .. }
             | Fact::Owned { .. }
             | Fact::Healed
             | Fact::Invoked { .. }

@@ -134,6 +134,9 @@ fn hold(objective: &Objective, service: &str, records: &[Record], of: Of) -> Hel
         true if is_loss && bound.high.is_some() && losses.any(unaudited) => {
             Held::Unseen("not all writes could be read back")
         }
+        true if of == Of::Design && records.iter().any(Record::went_unharmed) => {
+            Held::Unseen("in some runs no fault struck")
+        }
         true => Held::Yes,
     }
 }

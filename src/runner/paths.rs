@@ -13,7 +13,18 @@ use crate::engine::time::SimDuration;
 use crate::engine::world::World;
 use crate::measure::ServiceMeasure;
 use crate::oracle::Gap;
-use crate::systems::Registry;
+use crate::systems::{Operations, Registry};
+
+/// No packet is under way for so long: one was sent again.
+const TCP_WAITS: SimDuration = SimDuration::from_secs(1);
+/// The phase in which a fault lasts, what it has ended is not started yet, or nobody has typed the
+/// command that the plan has for it.
+const REPAIR: &str = "repair";
+/// The phase before the request that ends an outage was even made. Earlier ones failed or were
+/// late; why, this path does not say.
+const STILL_FAILING: &str = "still failing";
+/// For less than that it is the load's resolution, and part of whichever phase it lies in.
+const STILL_FAILING_MIN: SimDuration = SimDuration::from_secs(10);
 
 /// Cuts critical paths into phases.
 pub(super) struct Paths<'a> {
@@ -56,16 +67,39 @@ impl Paths<'_> {
     fn cut(&self, path: &CriticalPath, last: &'static str) -> Vec<Phase> {
         let ends = self.registry.phase_ends();
         let phases = path.phases(|mark| ends.get(&mark).copied(), last);
-        let phases = phases.into_iter().map(|phase| {
-            let mut parts: BTreeMap<String, SimDuration> = BTreeMap::new();
-            for stretch in &phase.stretches {
-                *parts.entry(self.label(stretch)).or_default() += stretch.span();
+        let mut named: Vec<(&str, String, SimDuration)> = Vec::new();
+        for phase in &phases {
+            let both_think = |one: &Stretch, next: &Stretch| self.thinks(one) && self.thinks(next);
+            for run in phase.stretches.chunk_by(both_think) {
+                let span = run[run.len() - 1].to.since(run[0].from);
+                if 1 < run.len() && STILL_FAILING_MIN <= span {
+                    let label = "earlier requests fail or are late".to_string();
+                    named.push((STILL_FAILING, label, span));
+                    continue;
+                }
+                named.extend(run.iter().map(|stretch| {
+                    let is_down = matches!(stretch.what, What::Fault | What::Started | What::Admin);
+                    (if is_down { REPAIR } else { phase.name }, self.label(stretch), stretch.span())
+                }));
             }
+        }
+        let phases = named.chunk_by(|one, next| one.0 == next.0).map(|phase| {
+            let mut parts: BTreeMap<String, SimDuration> = BTreeMap::new();
+            for (_, label, span) in phase {
+                *parts.entry(label.clone()).or_default() += *span;
+            }
+            let span = parts.values().fold(SimDuration::ZERO, |sum, part| sum + *part);
             let mut parts: Vec<_> = parts.into_iter().collect();
             parts.sort_by_key(|(_, part)| Reverse(*part)); // stable: then by name
-            Phase { name: phase.name.to_string(), span: phase.span, parts }
+            Phase { name: phase[0].0.to_string(), span, parts }
         });
         phases.collect()
+    }
+
+    /// Whether it is the time from one request of a load to the next.
+    fn thinks(&self, stretch: &Stretch) -> bool {
+        let What::Timer(tag) = stretch.what else { return false };
+        self.world.tag_name(stretch.process, tag) == Operations::THINK_TIME
     }
 
     /// What a stretch was spent on.
@@ -85,6 +119,11 @@ impl Paths<'_> {
             What::Message { interface, kind, .. } => {
                 format!("{name}: network, {}.{kind}", self.world.interface_name(interface))
             }
+            What::Connection("timed out") => format!("{name}: TCP gives up"),
+            What::Connected(_) | What::Connection(_) if TCP_WAITS <= stretch.span() => {
+                format!("{name}: TCP back-off{after}")
+            }
+            What::Connected(_) => format!("{name}: network, connected"),
             What::Connection(event) => format!("{name}: network, {event}"),
             What::Freed => format!("{name}: its memory is freed"),
             What::Worked => format!("{name}: work"),

@@ -64,6 +64,15 @@ pub struct Record {
 }
 
 impl Record {
+    /// Whether it was to be injured and was not: it says nothing of its disaster. Commands and
+    /// supervisors may have been there to bring it up.
+    pub fn went_unharmed(&self) -> bool {
+        let injures = |fault: &&FaultRecord| !["admin", "supervise"].contains(&fault.kind.as_str());
+        let injuries: Vec<_> = self.faults.iter().filter(injures).collect();
+        let planned = if injuries.is_empty() { self.faults.iter().collect() } else { injuries };
+        !planned.is_empty() && planned.iter().all(|fault| fault.at.is_none())
+    }
+
     /// When the first fault struck, if the run was told; what brought the design up is none.
     pub fn struck(&self) -> Option<SimTime> {
         let first = self.timeline.iter().find(|line| line.weight == Weight::Fault);

@@ -110,6 +110,7 @@ impl Story {
             | Fact::Issued { .. }
             | Fact::State { .. }
             | Fact::Found { .. }
+            | Fact::Repaired { .. }
             | Fact::Owned { .. }
             | Fact::CopyShipped { .. }
             | Fact::Started { .. }

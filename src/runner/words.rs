@@ -52,6 +52,7 @@ impl Words<'_> {
             }
             Fact::Audited { op, present: true, .. } => format!("finds what {:x} wrote", op.0),
             Fact::Audited { op, present: false, .. } => format!("misses what {:x} wrote", op.0),
+            Fact::Repaired { after, .. } => format!("has repaired what it could, after {after} s"),
             Fact::Found { op, parts, of, .. } => {
                 format!("finds {parts} of {of} parts of {:x}", op.0)
             }

@@ -21,6 +21,8 @@ const COMMON: &[&str] =
 
 /// A device that is slower than that does not work at all.
 const TIMES_MAX: u32 = 1_000_000;
+/// Each turn of a flapping link is an event.
+const FLAP_MIN: SimDuration = SimDuration::from_millis(1);
 /// A clock that is off by more than a tenth is no clock.
 const DRIFT_PPM_MAX: i32 = 100_000;
 
@@ -92,11 +94,15 @@ impl PlanReader<'_> {
             "silence" => Kind::Silence,
             "new-address" => Kind::NewAddress,
             "cut" => Kind::Cut(self.reach(fields)?),
-            "flap" => Kind::Flap {
-                reach: self.reach(fields)?,
-                down: span("down", "down = \"2s\"")?,
-                up: span("up", "up = \"3s\"")?,
-            },
+            "flap" => {
+                let (down, up) = (span("down", "down = \"2s\"")?, span("up", "up = \"3s\"")?);
+                if down.saturating_add(up) < FLAP_MIN {
+                    let wrong =
+                        Wrong::at(node.place, "expected `down` and `up` of 1ms together, or more");
+                    return Err(wrong.hint("what flaps faster is `loss`"));
+                }
+                Kind::Flap { reach: self.reach(fields)?, down, up }
+            }
             "swizzle" => Kind::Swizzle {
                 reach: self.reach(fields)?,
                 pause: fields.span("pause").unwrap_or(SimDuration::from_secs(2)),

@@ -51,6 +51,8 @@ pub struct Operations {
 impl Operations {
     /// The kind of the timer that brings the next operation; its argument is the thread.
     pub const NEXT: u32 = 0;
+    /// What that timer is called.
+    pub const THINK_TIME: &str = "client think time";
 
     /// Of a service as a scenario's load says, and how many threads carry them out.
     pub fn of(service: ServiceName, writes: bool, load: &Load) -> (Operations, u32) {

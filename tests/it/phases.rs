@@ -111,6 +111,23 @@ fn a_bystander_is_the_cause_of_nothing() {
     }
 }
 
+/// Whoever asks again and again is not to blame for a cut, nor a protocol for a lack of power.
+#[test]
+fn while_a_fault_lasts_the_time_is_the_faults() {
+    for kind in ["cut", "silence", "power-loss"] {
+        let fault =
+            format!(r#"fault=[{{kind="{kind}",target="namenode",pick="all",at="1s",for="5m"}}]"#);
+        let record = run("nn-process-kill", &[&fault], 0);
+        let first = writes(&record).phases.first().expect("it came back");
+        let lasts = SimDuration::from_secs(300);
+        assert!(
+            first.name == "repair" && lasts <= first.span,
+            "{kind}: {:?}",
+            writes(&record).phases
+        );
+    }
+}
+
 #[test]
 fn shortening_a_timer_shortens_the_phase_that_bears_its_name() {
     const KILL: &str = "nn-process-kill";

@@ -225,7 +225,7 @@ impl Core {
             self.conns[slot].open[side] = false;
             self.drop_stalled(slot, side);
         } else if segment.kind == Kind::Connected {
-            self.flush_early(slot);
+            self.flush_early(slot, segment.gate);
         }
         self.free_if_done(slot);
         Some(event)

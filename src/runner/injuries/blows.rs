@@ -87,6 +87,14 @@ impl Injuries {
             Kind::Kill => return any(&mut processes.iter().map(|process| world.kill(*process))),
             Kind::Stop => return any(&mut processes.iter().map(|process| world.stop(*process))),
             Kind::DiskWipe { files } => {
+                let keeps = |process: &ProcessId| {
+                    let role = &targets.population.all()[process.index()].role;
+                    let mut parts = targets.registry.parts().filter(|part| part.role == role);
+                    files.as_ref().is_none_or(|files| parts.any(|part| part.files == files))
+                };
+                if !processes.iter().any(keeps) {
+                    return Err(Unstruck::NoFiles);
+                }
                 for process in processes {
                     world.kill(*process);
                     world.wipe_disk(*process, files.as_deref());
@@ -112,10 +120,13 @@ impl Injuries {
                     }
                 }
             }),
-            Kind::Cut(_) | Kind::Impair { .. } => self.set_cut(index, hosts, world, targets),
-            Kind::Flap { down, .. } => {
-                self.set_cut(index, hosts, world, targets);
-                self.put(world.now() + down, Action::Turn(index, 1));
+            Kind::Cut(_) | Kind::Impair { .. } | Kind::Flap { .. } => {
+                if !self.set_cut(index, hosts, world, targets) {
+                    return Err(Unstruck::NoOther);
+                }
+                if let Kind::Flap { down, .. } = kind {
+                    self.put(world.now() + down, Action::Turn(index, 1));
+                }
             }
             Kind::Partition(shape) => return self.part(index, (shape, hosts), world, targets),
             Kind::Intercept { .. } => self.lie_in_wait(index, processes, world, targets),
@@ -133,7 +144,11 @@ impl Injuries {
             Kind::Admin { command, arguments } => {
                 let spec = targets.registry.commands().find(|spec| spec.name == command);
                 let given = spec.map(|spec| (spec.give)(world, targets.population, &arguments));
-                return any(&mut [given == Some(Ok(true))].into_iter());
+                return match given {
+                    Some(Ok(true)) => Ok(()),
+                    Some(Ok(false)) => Err(Unstruck::NoServant),
+                    Some(Err(_)) | None => Err(Unstruck::Refused),
+                };
             }
             Kind::Typo { key, value } => {
                 return self.restart_with(Some((&key, &value)), processes, (world, targets));

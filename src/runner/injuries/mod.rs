@@ -150,7 +150,13 @@ impl Injuries {
             let nth = u32::try_from(index).expect("plans are short");
             let mut put = |at, action| self.agenda.insert((at, nth), action);
             if let Kind::Restore(Backup::Taken(at)) = fault.kind {
-                put(zero + at + self.put_off, Action::TakeCopies(index));
+                // A copy that is due with its restore is taken first.
+                let taken = zero + at + self.put_off;
+                let sooner = SimDuration::from_nanos(u64::from(taken == by_the_clock));
+                put(
+                    SimTime::START + taken.since_start().saturating_sub(sooner),
+                    Action::TakeCopies(index),
+                );
             }
             if fault.when.trigger == Trigger::Clock {
                 // Half way through the warm-up every daemon is up, and nothing is measured yet.
@@ -309,7 +315,10 @@ impl Injuries {
         self.explain(world);
         let now = world.now();
         let state = &mut self.states[index];
-        happened.struck.push(now);
+        match state.fault.kind == Kind::Supervise {
+            true => happened.healed.push(now), // it disturbs, and is no outage's onset
+            false => happened.struck.push(now),
+        }
         let on_hosts = found.hosts.iter().flat_map(|host| world.processes_on(*host));
         let whom = found.processes.iter().copied().chain(on_hosts).collect();
         happened.whom.push((now, state.fault.kind.name(), whom));

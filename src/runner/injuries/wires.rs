@@ -16,22 +16,25 @@ use crate::runner::targets::{Struck, Targets};
 type Parted = (Vec<HostId>, Vec<HostId>);
 
 impl Injuries {
-    /// Cuts these off, or impairs what they send and get.
+    /// Cuts these off, or impairs what they send and get. `false`: from nobody.
     pub(super) fn set_cut(
         &mut self,
         index: usize,
         hosts: &[HostId],
         world: &mut World,
         targets: &Targets<'_>,
-    ) {
+    ) -> bool {
         let kind = &self.states[index].fault.kind;
-        let Some(reach) = kind.reach() else { return };
+        let Some(reach) = kind.reach() else { return false };
         let hosts_of = |groups: &[Group]| -> Vec<HostId> {
             groups.iter().flat_map(|group| targets.hosts_of(group, world)).collect()
         };
         let kept = hosts_of(&reach.except);
         let mut lost = hosts_of(&reach.from);
         lost.retain(|host| !kept.contains(host) && !hosts.contains(host));
+        if lost.is_empty() {
+            return false;
+        }
         lost.sort_unstable();
         lost.dedup();
         let (from, to, both) = sides(reach.direction, hosts, &lost);
@@ -45,6 +48,7 @@ impl Injuries {
             world.cut(from, to, both)
         };
         self.states[index].cuts.push(cut);
+        true
     }
 
     /// Parts hosts from each other, in an order that is drawn.

@@ -175,6 +175,7 @@ impl Session {
                 What::Started => ("start", ""),
                 What::Timer(tag) => ("timer", world.tag_name(cause.process, tag)),
                 What::Message { interface, .. } => ("message", world.interface_name(interface)),
+                What::Connected(_) => ("connection", "connected"),
                 What::Connection(word) => ("connection", word),
                 What::Disk(tag) => ("disk", world.tag_name(cause.process, tag)),
                 What::Granted { resource, .. } => {

@@ -7,14 +7,17 @@
 //! Left out: its many checkers, of which 18 % must agree; here one stands for all.
 
 use super::keys;
-use super::system::{HEALTHY, UNHEALTHY};
+use super::system::{HEALTHY, NAME_MOVED, UNHEALTHY};
 use crate::clients::resolver::{DNS_PORT, Dns, DnsPacket};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
+use crate::engine::process::{Conn, ConnEvent, Gate, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::Fact;
+
+/// The name leads where it does now.
+const MOVED: Gate = Gate::named("dns/moved");
 
 const CHECK: u32 = 1;
 const CHECK_OVER: u32 = 2;
@@ -67,13 +70,19 @@ impl<I: Interface> NameServer<I> {
         {
             return Some(address);
         }
-        let healthy = self.servers.iter().find(|server| server.healthy);
-        let address = healthy.or(self.servers.first())?.process;
+        let address = self.named()?;
         self.copy = Some((address, now));
         Some(address)
     }
 
+    /// Whom a resolver hears of that has no copy.
+    fn named(&self) -> Option<ProcessId> {
+        let healthy = self.servers.iter().find(|server| server.healthy);
+        healthy.or(self.servers.first()).map(|server| server.process)
+    }
+
     fn checked(&mut self, at: usize, good: bool, ctx: &mut Ctx<'_>) {
+        let before = self.named();
         let server = &mut self.servers[at];
         if let Some((conn, limit)) = server.check.take() {
             ctx.cancel(limit);
@@ -85,6 +94,10 @@ impl<I: Interface> NameServer<I> {
             let name = if good { HEALTHY.note() } else { UNHEALTHY.note() };
             let fields = [u64::from(server.process.0), 0, 0, 0];
             ctx.note(Fact::Noted { name, fields });
+            if self.named() != before {
+                ctx.mark(NAME_MOVED.mark());
+                ctx.open_gate(MOVED);
+            }
         }
     }
 
@@ -96,7 +109,7 @@ impl<I: Interface> NameServer<I> {
             (ConnEvent::Message(slot), None) => {
                 ctx.take::<Dns>(slot);
                 let answer = self.answer(ctx.now().monotonic);
-                ctx.send::<Dns>(conn, DnsPacket::Answer(answer));
+                ctx.send_gated::<Dns>(conn, DnsPacket::Answer(answer), MOVED);
             }
             (ConnEvent::Connected, Some(at)) => self.checked(at, true, ctx),
             (ConnEvent::Accepted { .. } | ConnEvent::Drained | ConnEvent::Connected, _) => {}

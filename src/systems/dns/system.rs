@@ -9,7 +9,9 @@ use super::server::NameServer;
 use crate::clients::resolver;
 use crate::engine::process::Process;
 use crate::systems::hms::api::{HMS_PORT, ThriftHiveMetastore};
-use crate::systems::{Build, InterfaceSpec, KeySection, NoteSpec, Placed, RoleSpec, System};
+use crate::systems::{
+    Build, InterfaceSpec, KeySection, MarkSpec, NoteSpec, Placed, RoleSpec, System,
+};
 
 const METASTORE: &str = "metastore";
 
@@ -31,6 +33,12 @@ pub const UNHEALTHY: NoteSpec =
 pub const HEALTHY: NoteSpec =
     NoteSpec { name: "dns/healthy", phrase: "may name {0p} again", headline: true };
 
+pub(super) const NAME_MOVED: MarkSpec = MarkSpec {
+    name: "dns/name-moved",
+    ends_phase: Some("name failover"),
+    meaning: "a name server names another server from now on",
+};
+
 /// DNS.
 pub const SYSTEM: System = System {
     name: "dns",
@@ -51,7 +59,7 @@ pub const SYSTEM: System = System {
     services: &[],
     rests_on: &[],
     sizes: &[],
-    marks: &[],
+    marks: &[&[NAME_MOVED]],
     notes: &[&[UNHEALTHY, HEALTHY]],
     selectors: &[],
     commands: &[],

@@ -392,7 +392,7 @@ impl Process for HdfsClient {
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        self.calls.tag_name(tag).unwrap_or("client think time")
+        self.calls.tag_name(tag).unwrap_or(crate::systems::Operations::THINK_TIME)
     }
 }
 

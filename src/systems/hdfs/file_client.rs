@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use super::api::client_admin::{AUDIT_ENDED, ClientAdmin, ClientCommand};
 use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath};
 use super::api::led::Led;
+use super::damage::Damage;
 use super::dual_ingest::DualIngest;
 use super::file_system::ClientOptions;
 use super::restore::{File, Restore};
@@ -99,6 +100,7 @@ pub struct FileClient {
     /// `hdfs dfs -rm` deletes nothing.
     has_trash: bool,
     restore: Option<Restore>,
+    damage: Option<Damage>,
     /// None: nobody leads it anywhere.
     led: Option<Led>,
     /// None: one site is enough.
@@ -134,6 +136,7 @@ impl FileClient {
             chores: VecDeque::new(),
             chore: None,
             restore: None,
+            damage: None,
             led: None,
             dual: None,
             hdfs: DfsClient::new(options, stream_options),
@@ -301,6 +304,11 @@ impl FileClient {
         count
     }
 
+    fn miss_all(&mut self, ctx: &mut Ctx<'_>) {
+        let all = self.files().map(|op| self.file_of(op).0).collect();
+        self.damage = Some(Damage::new(self.service, all, ctx));
+    }
+
     fn restore(&mut self, ctx: &mut Ctx<'_>) {
         let wanted = self.files().map(|op| self.file_of(op)).collect();
         self.restore = Some(Restore::of(wanted, &mut self.hdfs, ctx));
@@ -314,20 +322,20 @@ impl FileClient {
             }
             ClientCommand::Audit => self.begin_audit(ctx),
             ClientCommand::DeleteWritten => {
+                self.miss_all(ctx);
                 // `FileSystem.delete`, which knows no trash.
                 let count = self.do_to_all(|path| ClientRequest::Delete { path });
                 ctx.note(Fact::Noted { name: DELETED.note(), fields: [count, 0, 0, 0] });
             }
             ClientCommand::RemoveWritten => {
+                self.miss_all(ctx);
                 let count = self.do_to_all(match self.has_trash {
                     true => |path| ClientRequest::MoveToTrash { path },
                     false => |path| ClientRequest::Delete { path },
                 });
                 ctx.note(Fact::Noted { name: REMOVED.note(), fields: [count, 0, 0, 0] });
             }
-            ClientCommand::Restore if self.restore.as_ref().is_none_or(Restore::is_over) => {
-                self.restore(ctx);
-            }
+            ClientCommand::Restore if self.restore.is_none() => self.restore(ctx),
             ClientCommand::Restore => {} // it goes on
             ClientCommand::SetReplication(copies) => {
                 self.do_to_all(|path| ClientRequest::SetReplication { path, copies });
@@ -344,6 +352,11 @@ impl FileClient {
                 }
             }
             AGAIN => self.prepare(ctx),
+            // What is not deleted yet has not come back.
+            Damage::LOOK if self.chore.is_some() => {
+                self.damage.iter().for_each(|one| one.wait(ctx))
+            }
+            Damage::LOOK => self.damage.iter_mut().for_each(|one| one.look(&mut self.hdfs, ctx)),
             AUDIT | LOOK_AGAIN => self.begin_audit(ctx),
             DualIngest::AGAIN => {
                 self.dual.iter_mut().for_each(|dual| dual.look(&mut self.hdfs, ctx));
@@ -408,11 +421,19 @@ impl Process for FileClient {
                     if let Some(restore) = &mut self.restore {
                         restore.on_called(call, &result, &mut self.hdfs, ctx);
                     }
+                    if let Some(damage) = &mut self.damage {
+                        damage.on_called(call, &result, &mut self.hdfs, ctx);
+                    }
                     if let Some(dual) = &mut self.dual {
                         dual.on_called(call, &result, &mut self.hdfs, ctx);
                     }
                 }
             }
+        }
+        if let Some(restore) = self.restore.take_if(|restore| restore.is_over())
+            && let Some(damage) = &mut self.damage
+        {
+            damage.restored(restore.into_missing(), ctx);
         }
         if self.chore.is_none()
             && let Some((request, removes)) = self.chores.pop_front()
@@ -422,6 +443,8 @@ impl Process for FileClient {
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        self.hdfs.tag_name(tag).unwrap_or("client think time")
+        let own =
+            if tag.kind == Damage::LOOK { "waiting for files" } else { Operations::THINK_TIME };
+        self.hdfs.tag_name(tag).unwrap_or(own)
     }
 }

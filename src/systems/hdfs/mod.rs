@@ -9,6 +9,7 @@ pub mod client;
 pub mod client_load;
 pub mod clients;
 pub mod controllers;
+mod damage;
 pub mod datanode;
 pub mod datanode_roles;
 pub mod distcp;

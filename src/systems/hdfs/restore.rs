@@ -4,7 +4,7 @@
 //! Never here: other sites (`distcp`); which files there should be (`file_client`).
 //! Modelled on: `hdfs dfs -mv` out of `.Trash`, `hdfs dfs -cp -t 10` out of `.snapshot` (3.4.1).
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath};
 use super::streams::{DfsClient, Found};
@@ -49,6 +49,8 @@ pub(super) struct Restore {
     under_way: Vec<Option<(File, Step)>>,
     /// From the trash, from snapshots, from neither.
     counts: [u64; 3],
+    /// The latter.
+    missing: BTreeSet<FilePath>,
 }
 
 impl Restore {
@@ -60,6 +62,11 @@ impl Restore {
         let directory = wanted.front().map_or(0, |(path, _)| path.directory);
         let lists = Some(hdfs.call(ClientRequest::ListTrash { directory }, ctx));
         Restore { lists, wanted, ..Restore::default() }
+    }
+
+    /// The files that it has found nowhere.
+    pub(super) fn into_missing(self) -> BTreeSet<FilePath> {
+        self.missing
     }
 
     /// Nothing is under way any more.
@@ -171,6 +178,7 @@ impl Restore {
 
     fn found(&mut self, at: usize, place: usize, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
         self.counts[place] += 1;
+        self.missing.extend(self.under_way[at].filter(|_| place == 2).map(|((path, _), _)| path));
         self.next(at, hdfs, ctx);
     }
 

@@ -332,7 +332,7 @@ impl<C: TableCalls> Process for TableClient<C> {
     fn tag_name(&self, tag: Tag) -> &'static str {
         let mut threads = self.threads.iter();
         match tag.kind {
-            Operations::NEXT => "client think time",
+            Operations::NEXT => Operations::THINK_TIME,
             _ => threads.find_map(|thread| thread.metastore.tag_name(tag)).unwrap_or("timer"),
         }
     }

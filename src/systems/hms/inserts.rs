@@ -127,7 +127,7 @@ impl Process for Inserter {
     fn tag_name(&self, tag: Tag) -> &'static str {
         let mut threads = self.threads.iter();
         match tag.kind {
-            Operations::NEXT => "client think time",
+            Operations::NEXT => Operations::THINK_TIME,
             JOB => "job",
             _ => threads.find_map(|one| one.transactions.tag_name(tag)).unwrap_or("timer"),
         }

@@ -144,6 +144,6 @@ impl Process for SqlClient {
     }
 
     fn tag_name(&self, _tag: Tag) -> &'static str {
-        "client think time"
+        Operations::THINK_TIME
     }
 }

@@ -183,7 +183,7 @@ impl Process for UpsertClient {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
-            Operations::NEXT => "client think time",
+            Operations::NEXT => Operations::THINK_TIME,
             _ => self.kudu.tag_name(tag).unwrap_or("timer"),
         }
     }

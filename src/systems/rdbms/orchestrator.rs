@@ -15,16 +15,18 @@ use super::keys;
 use super::system::{DEAD_PRIMARY, PROMOTES};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
-use crate::engine::id::ProcessId;
 use crate::engine::process::{Input, Process, Tag};
 use crate::engine::time::{SimDuration, Wall};
 use crate::engine::volume::{FileName, Record};
 use crate::history::Fact;
-use crate::systems::NoteSpec;
+use crate::systems::{NoteSpec, Placed};
 
 const POLL: u32 = 1;
 const OVER: u32 = 2;
+/// With why the last one did nothing: [`HEARD`], [`BLOCKED`], or no reason to act.
 const ANALYSIS: u32 = 3;
+const HEARD: u64 = 1;
+const BLOCKED: u64 = 2;
 
 /// `MySQLDiscoveryReadTimeoutSeconds`
 const READ_MAX: SimDuration = SimDuration::from_secs(10);
@@ -39,6 +41,8 @@ struct Seen {
     status: Option<Status>,
     /// It was the primary when it last answered.
     is_primary: bool,
+    /// It stands for a dump that is restored now and then, and is never promoted.
+    is_dump: bool,
 }
 
 /// The manager.
@@ -68,13 +72,17 @@ impl Record for Recovery {
 }
 
 impl Orchestrator {
-    pub(super) fn new(config: &Config, servers: impl Iterator<Item = ProcessId>) -> Orchestrator {
-        let instances = Instances::new(servers, [CONNECT_MAX, READ_MAX], OVER);
+    pub(super) fn new(config: &Config, servers: &[&Placed]) -> Orchestrator {
+        let is_dump = |server: &&Placed| !server.config.get(keys::HADR_COPIED_EACH).is_zero();
+        let seen =
+            servers.iter().map(|server| Seen { is_dump: is_dump(server), ..Seen::default() });
+        let processes = servers.iter().map(|server| server.process);
+        let instances = Instances::new(processes, [CONNECT_MAX, READ_MAX], OVER);
         Orchestrator {
             poll: config.get(keys::INSTANCE_POLL),
             recovers_read_only: config.get(keys::RECOVER_READ_ONLY),
             blocks: config.get(keys::RECOVERY_BLOCK),
-            seen: vec![Seen::default(); instances.count()],
+            seen: seen.collect(),
             instances,
             promoting: None,
         }
@@ -114,6 +122,11 @@ impl Orchestrator {
         reached.filter(|(_, status)| !status.writable && status.source == source).collect()
     }
 
+    /// Whether some replica holds it for alive.
+    fn is_heard(&self, at: usize) -> bool {
+        self.replicas_of(at).iter().any(|(_, replica)| replica.hears_source)
+    }
+
     /// `RegroupReplicas`: the others copy the new primary.
     fn regroup(&mut self, at: usize, ctx: &mut Ctx<'_>) {
         let primary = self.instances.process(at);
@@ -131,8 +144,7 @@ impl Orchestrator {
         if self.promoting.is_some() || all().any(|(_, one)| one.writable || one.stands_down) {
             return;
         }
-        let is_copied = |at| self.replicas_of(at).iter().any(|(_, replica)| replica.hears_source);
-        let idle = all().find(|(at, one)| one.source.is_none() && is_copied(*at));
+        let idle = all().find(|(at, one)| one.source.is_none() && self.is_heard(*at));
         if let Some((at, _)) = idle {
             self.recover((at, at), ctx);
         }
@@ -154,8 +166,13 @@ impl Orchestrator {
 
     /// `DeadMaster`: nobody reaches it, its replicas included, and there are some.
     fn analyse(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.arm(ANALYSIS_PERIOD, Tag::new(ANALYSIS));
-        if self.is_blocked(ctx) {
+        let is_blocked = self.is_blocked(ctx);
+        let mut missed =
+            (0..).zip(&self.seen).filter(|(_, one)| one.is_primary && one.status.is_none());
+        let is_heard = missed.any(|(at, _)| self.is_heard(at));
+        let why = if is_blocked { BLOCKED } else { HEARD * u64::from(is_heard) };
+        ctx.arm(ANALYSIS_PERIOD, Tag::with(ANALYSIS, why));
+        if is_blocked {
             return;
         }
         if self.recovers_read_only {
@@ -166,11 +183,12 @@ impl Orchestrator {
         if primary.status.is_some() || self.promoting.is_some() {
             return;
         }
-        let replicas = self.replicas_of(dead);
-        if replicas.iter().any(|(_, status)| status.hears_source) {
+        if self.is_heard(dead) {
             return;
         }
-        let best = replicas.iter().max_by_key(|(at, status)| (status.received, usize::MAX - at));
+        let replicas = self.replicas_of(dead);
+        let candidates = replicas.iter().filter(|(at, _)| !self.seen[*at].is_dump);
+        let best = candidates.max_by_key(|(at, status)| (status.received, usize::MAX - at));
         let Some((best, _)) = best.copied() else { return };
         let note = |name: NoteSpec, at| {
             let fields = [u64::from(self.instances.process(at).0), 0, 0, 0];
@@ -214,6 +232,8 @@ impl Process for Orchestrator {
         match tag.kind {
             POLL => "orchestrator poll",
             OVER => "orchestrator time-out",
+            ANALYSIS if tag.arg == HEARD => "a replica still holds the primary for alive",
+            ANALYSIS if tag.arg == BLOCKED => "recovery block period",
             ANALYSIS => "orchestrator analysis",
             _ => "timer",
         }

@@ -249,7 +249,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The database.
 pub const SYSTEM: System = System {
     name: "rdbms",
-    model_version: 2,
+    model_version: 3,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -389,8 +389,7 @@ fn controllers(placed: &[Placed]) -> Vec<Companion> {
 
 fn manager(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let servers = build.population.serving(DATABASE, placed.group.as_deref());
-    let servers = servers.into_iter().map(|server| server.process);
-    Ok(Box::new(Orchestrator::new(&placed.config, servers)))
+    Ok(Box::new(Orchestrator::new(&placed.config, &servers)))
 }
 
 fn masterha(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {

@@ -536,6 +536,6 @@ impl Process for ZkWorkloadClient {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         let library = self.sessions.iter().find_map(|session| session.zk.tag_name(tag));
-        library.unwrap_or("client think time")
+        library.unwrap_or(crate::systems::Operations::THINK_TIME)
     }
 }

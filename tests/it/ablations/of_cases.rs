@@ -11,7 +11,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "rdbms: manager",
         dropped: "one promotion does not hold the next one back",
         file: "src/systems/rdbms/orchestrator.rs",
-        at: "if «self.is_blocked(ctx)» {",
+        at: "let is_blocked = «self.is_blocked(ctx)»;",
         instead: "false",
         test: "scenarios/cases/metastore/orchestrated-twice.toml",
     },

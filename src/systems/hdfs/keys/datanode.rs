@@ -160,7 +160,7 @@ key_table! {
         mechanism: "hdfs/pipeline",
     }
     /// How long a DataNode waits for another one that takes nothing from it; milliseconds. 0 is no
-    /// limit.
+    /// limit here; clients of 3.4.1 fail at once with it (`DataStreamer.waitForAckedSeqno`).
     DFS_DATANODE_SOCKET_WRITE_TIMEOUT: SimDuration {
         name: "dfs.datanode.socket.write.timeout",
         unit: Millis,

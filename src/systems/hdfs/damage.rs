@@ -1,0 +1,92 @@
+//! Damage: whoever has deleted files by mistake, and waits to have them again.
+//!
+//! Here: when they count as repaired: at the end of a restore, and whenever some have come back
+//! from elsewhere.
+//! Never here: who brings them back (`restore`, `distcp`).
+//! Modelled on: an operator who tries `hdfs dfs -test -e` now and then.
+
+use std::collections::BTreeSet;
+
+use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath};
+use super::streams::DfsClient;
+use crate::clients::hadoop_ipc::CallId;
+use crate::clients::retry::Failure;
+use crate::engine::ctx::Ctx;
+use crate::engine::process::Tag;
+use crate::engine::time::{Monotonic, SimDuration};
+use crate::history::{Fact, ServiceName};
+
+const LOOK_AGAIN_AFTER: SimDuration = SimDuration::from_secs(5);
+
+/// One client's.
+#[derive(Clone, Debug)]
+pub(super) struct Damage {
+    service: ServiceName,
+    since: Monotonic,
+    /// The oldest is looked for: what a copy lacks is the newest.
+    missing: BTreeSet<FilePath>,
+    looks: Option<(CallId, FilePath)>,
+    has_found: bool,
+}
+
+impl Damage {
+    /// The kind of its timer.
+    pub(super) const LOOK: u32 = 6;
+
+    /// It is done now, to these.
+    pub(super) fn new(
+        service: ServiceName,
+        missing: BTreeSet<FilePath>,
+        ctx: &mut Ctx<'_>,
+    ) -> Damage {
+        let damage =
+            Damage { service, since: ctx.now().monotonic, missing, looks: None, has_found: false };
+        damage.wait(ctx);
+        damage
+    }
+
+    /// A restore is over, and has not found these.
+    pub(super) fn restored(&mut self, missing: BTreeSet<FilePath>, ctx: &mut Ctx<'_>) {
+        (self.missing, self.has_found) = (missing, false);
+        self.repaired(ctx);
+    }
+
+    /// Until the next look, if anything is missing.
+    pub(super) fn wait(&self, ctx: &mut Ctx<'_>) {
+        if !self.missing.is_empty() {
+            ctx.arm(LOOK_AGAIN_AFTER, Tag::new(Damage::LOOK));
+        }
+    }
+
+    pub(super) fn look(&mut self, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
+        let Some(path) = self.missing.first().copied() else { return self.pause(ctx) };
+        self.looks = Some((hdfs.call(ClientRequest::GetFileInfo { path }, ctx), path));
+    }
+
+    pub(super) fn on_called(
+        &mut self,
+        call: CallId,
+        result: &Result<ClientResponse, Failure>,
+        hdfs: &mut DfsClient,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let Some((_, path)) = self.looks.take_if(|(looks, _)| *looks == call) else { return };
+        if let Ok(ClientResponse::FileInfo(Some(_))) = result {
+            self.has_found |= self.missing.remove(&path);
+            return self.look(hdfs, ctx);
+        }
+        self.pause(ctx);
+    }
+
+    fn pause(&mut self, ctx: &mut Ctx<'_>) {
+        if std::mem::take(&mut self.has_found) {
+            self.repaired(ctx);
+        }
+        self.wait(ctx);
+    }
+
+    fn repaired(&self, ctx: &mut Ctx<'_>) {
+        let after = ctx.now().monotonic.since(self.since);
+        ctx.note(Fact::Repaired { service: self.service, after });
+    }
+}
