@@ -61,7 +61,10 @@ pub fn bill(topology: &Topology, prices: &Prices) -> Bill {
     holding.extend(of(&prices.tablet_server).map(site));
     holding.sort_unstable();
     holding.dedup();
-    let witnesses = masters.keys().filter(|site| !holding.contains(site)).count() as u64;
+    // Where users are, there is a room anyway.
+    let users = topology.processes.iter().filter(|process| process.load.is_some());
+    let paid: BTreeSet<usize> = users.map(site).chain(holding.iter().copied()).collect();
+    let witnesses = masters.keys().filter(|site| !paid.contains(site)).count() as u64;
     let data_centres = holding.len() as u64;
     let mut regions: Vec<&str> =
         holding.iter().map(|site| topology.sites[*site].region.as_str()).collect();

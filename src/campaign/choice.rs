@@ -30,7 +30,8 @@ pub struct Choice {
     pub bill: Bill,
     /// Another design is as good in all of these, and better in one.
     pub beaten: bool,
-    /// Some service was not seen to come back, or some writes could not be looked for.
+    /// Some service was not seen to come back, some writes could not be looked for, or all that
+    /// were ever made are gone: how many minutes those are says only how long a run is.
     is_open: bool,
     /// What each disaster contributes to time without service and writes lost.
     parts: BTreeMap<String, SimDuration>,
@@ -65,7 +66,7 @@ pub struct Advice {
     pub why: Why,
     /// The design's name.
     pub architecture: String,
-    /// What costs it most time.
+    /// What costs it most time; empty: it was never away.
     pub mostly: String,
     /// The command that shows one run of that.
     pub look: String,
@@ -190,7 +191,7 @@ pub fn decide(
             split_brains: split_brains(comparison, offer.architecture),
             bill: offer.bill,
             beaten: false,
-            is_open: shared.iter().any(|year| year.at_least || year.unaudited),
+            is_open: shared.iter().any(|year| year.at_least || year.lost_at_least),
             parts,
         });
     }
@@ -230,8 +231,10 @@ pub fn decide(
     let advice = found.into_iter().filter_map(|(why, choice)| {
         let (choice, architecture) = (choice?, choice?.architecture.clone());
         let mostly = of(&architecture).iter().max_by_key(|year| year.away)?.mostly.clone();
-        let at = cells()
-            .position(|(cell, _)| cell.architecture == architecture && cell.disaster == mostly)?;
+        let at = cells().position(|(cell, records)| {
+            let is_meant = cell.disaster == mostly || mostly.is_empty() && !records.is_empty();
+            cell.architecture == architecture && is_meant
+        })?;
         let seed = comparison.records[at].first()?.seed;
         let look = format!("{} --seed {seed} --html run.html", commands[at]);
         let unweighed = of(&architecture).into_iter().filter(|year| !everywhere(&year));

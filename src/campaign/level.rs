@@ -38,6 +38,8 @@ pub fn level(cell: &CellSummary) -> Option<u8> {
             Some(Rpo::NotAudited) => return None,
             None => SimDuration::ZERO,
         };
+        // What a deposed server acknowledged after the onset has no age, and is lost all the same.
+        let rpo = rpo.max(SimDuration::from_nanos(service.lost_most.min(1)));
         worst = (worst.0.max(rto), worst.1.max(rpo));
     }
     let fits = |(_, rto, rpo): &&(u8, u64, u64)| {
@@ -56,6 +58,7 @@ mod tests {
     fn a_loss_costs_the_highest_level_and_a_run_without_end_costs_all() {
         let mut cell = summarize(&sample::comparison(5)).cells.remove(0);
         cell.services.truncate(1);
+        cell.services[0].lost_most = 0;
         let mut with = |rto: Rto, rpo: u64| {
             let service = &mut cell.services[0];
             service.rto = Spread { max: Some(rto), ..service.rto.clone() };
@@ -70,6 +73,9 @@ mod tests {
         assert_eq!(with(lasted(7_200), 7_200), Some(4));
         assert_eq!(with(Rto::LongerThan(SimDuration::from_secs(900)), 0), None);
         assert_eq!(with(lasted(900), 60), Some(5));
+        with(lasted(900), 0);
+        cell.services[0].lost_most = 46;
+        assert_eq!(level(&cell), Some(5), "a loss without an age");
         cell.services[0].rpo_at_least = true;
         assert_eq!(level(&cell), None, "all that was ever written is gone");
     }

@@ -39,8 +39,6 @@ pub struct Year {
     pub lost: SimDuration,
     /// Or more: all that a run had written is gone, or its audit could not look at everything.
     pub lost_at_least: bool,
-    /// The latter.
-    pub unaudited: bool,
     /// What each disaster that has a rate contributes to both together, and whether some run of it
     /// ended before the service was back.
     pub parts: Vec<(String, SimDuration, bool)>,
@@ -125,7 +123,6 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             mostly: most.1.to_string(),
             lost: span(lost),
             lost_at_least: lost_at_least || unaudited,
-            unaudited,
             parts,
         }
     };

@@ -97,7 +97,12 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
             Why::SmallestStep => "the smallest step from the baseline to something better",
         };
         let name = paint.with(Ink::Strong, architecture);
-        page.push_str(&format!("  {name}: {because}; mostly away by {mostly}\n"));
+        let away = if mostly.is_empty() {
+            "never away".into()
+        } else {
+            format!("mostly away by {mostly}")
+        };
+        page.push_str(&format!("  {name}: {because}; {away}\n"));
         if let Some(Unless { disaster, rarer, tenths, architecture }) = unless {
             let (times, how) = (tenths / 10, if *rarer { "as rare" } else { "as frequent" });
             let rate = format!("were {disaster} {times}.{} times {how}", tenths % 10);
@@ -110,9 +115,16 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         }
         page.push_str(&format!("    {}\n", paint.with(Ink::Faint, look)));
     }
+    let split = decision.choices.iter().filter(|choice| 0 < choice.split_brains);
+    let split: Vec<&str> = split.map(|choice| choice.architecture.as_str()).collect();
+    if !split.is_empty() {
+        let why = format!("never advised, since a split brain was seen: {}", split.join(", "));
+        page.push_str(&format!("  {}\n", paint.with(Ink::Bad, &why)));
+    }
     let cheapest = decision.advice.iter().any(|advice| advice.why == Why::Cheapest);
     if !decision.no_objectives && !cheapest {
-        let none = "no design is seen to keep every objective in each disaster";
+        let other = if split.is_empty() { "" } else { "other " };
+        let none = &format!("no {other}design is seen to keep every objective in each disaster");
         page.push_str(&format!("  {}\n", paint.with(Ink::Bad, none)));
     }
     if decision.no_objectives {

@@ -135,8 +135,10 @@ pub fn levels(summary: &Summary) -> Option<Overview> {
         (design.clone(), columns.iter().map(|disaster| glance(design, disaster)).collect())
     };
     Some(Overview {
-        title: "levels of GB/T 20988-2007, by its times for RTO and RPO, in the worst run"
-            .to_owned(),
+        title:
+            "levels of GB/T 20988-2007, by its times for RTO and RPO, in the worst run; none: not \
+                back, all lost, or not audited"
+                .to_owned(),
         corner: "design",
         columns: columns.clone(),
         rows: rows.iter().map(row).collect(),

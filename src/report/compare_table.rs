@@ -123,7 +123,7 @@ fn entries(summary: &Summary, cell: &CellSummary, service: &ServiceSummary) -> V
         share(service.censored, service.runs, None),
         share(service.lost.events, service.lost.of, Some(&service.lost)),
         rpo(service),
-        split_brain(cell),
+        split_brain(cell, &service.name),
         paired.map_or(plain(NOTHING), |pair| difference(&pair.rto)),
     ]
 }
@@ -206,8 +206,10 @@ pub(super) fn worst_grade(
     })
 }
 
-fn split_brain(cell: &CellSummary) -> Entry {
-    let Some((grade, name, share)) = worst_grade(cell, None) else { return plain(NOTHING) };
+fn split_brain(cell: &CellSummary, service: &str) -> Entry {
+    let Some((grade, name, share)) = worst_grade(cell, Some(service)) else {
+        return plain(NOTHING);
+    };
     let ink = match grade {
         0 => None,
         1 => Some(Ink::Doubt),

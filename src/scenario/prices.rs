@@ -93,6 +93,36 @@ impl Prices {
     /// # Errors
     /// What is wrong, with its line.
     pub fn read(text: &str) -> Result<Prices, String> {
-        toml::from_str(text).map_err(|error| error.to_string().trim_end().to_string())
+        let prices: Prices =
+            toml::from_str(text).map_err(|error| error.to_string().trim_end().to_string())?;
+        let Prices { data, place, energy, .. } = &prices;
+        // Within these no sum overflows.
+        let mut bounded = vec![
+            ("stored_tb", data.stored_tb, 1..=1_000_000),
+            ("replicas", data.replicas, 1..=16),
+            ("written_tb_a_day", data.written_tb_a_day, 0..=100_000),
+            ("holds_tb", prices.storage_server.holds_tb, 1..=1_000_000),
+            ("gbit_s", place.gbit_s, 0..=1_000_000_000),
+            ("mwh", energy.mwh, 0..=1_000_000),
+            ("overhead_percent", energy.overhead_percent, 0..=500),
+            ("g_co2_a_kwh", energy.g_co2_a_kwh, 0..=10_000),
+        ];
+        bounded.extend(prices.servers().map(|server| ("watts", server.watts, 0..=10_000)));
+        match bounded.into_iter().find(|(_, value, range)| !range.contains(value)) {
+            Some((name, value, range)) => {
+                let (least, most) = range.into_inner();
+                Err(format!("{name} = {value}: expected {least} to {most}"))
+            }
+            None => Ok(prices),
+        }
+    }
+
+    fn servers(&self) -> impl Iterator<Item = &Server> {
+        [&self.storage_server, &self.tablet_server, &self.master_server].into_iter()
+    }
+
+    /// Every role that has a price.
+    pub fn roles(&self) -> impl Iterator<Item = &str> {
+        self.servers().flat_map(|server| &server.roles).map(String::as_str)
     }
 }

@@ -26,6 +26,9 @@ use crate::engine::config::{Unit, parse_span};
 use crate::engine::digest::hash;
 use crate::engine::time::SimDuration;
 
+/// A year is summed as if disasters never met.
+const EVERY_MIN: SimDuration = SimDuration::from_secs(86_400);
+
 /// What a file holds.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Document {
@@ -99,6 +102,11 @@ fn read_root(
         }
         let faults = PlanReader { words, topology: None }.read(fields.items("fault"))?;
         let every = fields.span("every");
+        if let Some(node) = fields.node("every").filter(|_| every < Some(EVERY_MIN)) {
+            let wrong =
+                Wrong::at(node.place, "expected a day or more from one disaster to the next");
+            return Err(wrong.hint("every = \"365d\"; what overlaps is for `hadr years`"));
+        }
         return Ok((Document::Disaster(Disaster { name, about, faults, every }), Vec::new()));
     }
     let mut builder = Builder::new(root, words)?;

@@ -29,7 +29,7 @@ function advice() {
       reasons.map(one => make('small', say('why.' + one.why))),
       make('h3', toDesign(name)),
       make('p', say('costs-a-year', { cost: money(cost), away })),
-      make('p', say('mostly', { disaster: named('disaster.', mostly) }), 'faint'),
+      mostly ? make('p', say('mostly', { disaster: named('disaster.', mostly) }), 'faint') : null,
       unless ? make('p', otherwise(unless), 'faint') : null,
       stays_away.map(one => make('p', unweighed(one), 'bad')),
       command(look),
@@ -38,8 +38,11 @@ function advice() {
   const names = unique(decision.advice.map(one => one.architecture));
   const cheapest = decision.advice.some(one => one.why === 'cheapest');
   const example = `--set 'objectives=["hdfs-write.rto_p95 < 10m"]'`;
+  const split = decision.choices.filter(one => one.split_brains_in_a_million_years);
+  const unsound = split.map(one => called(one.architecture)).join(', ');
   return [
     make('div', names.map(card), 'cards'),
+    unsound ? make('p', say('never-advised', { designs: unsound }), 'bad') : null,
     decision.no_objectives
       ? make('p', [say('no-objectives'), ' ', make('code', example)], 'faint')
       : cheapest
