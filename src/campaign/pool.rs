@@ -13,6 +13,9 @@ use std::thread::{self, available_parallelism};
 
 use crate::runner::ProgramFailed;
 
+/// No machine has more cores; operating systems refuse many more.
+const THREADS_MAX: usize = 1_024;
+
 /// How a campaign is carried out; none of it may move a result.
 pub struct Pool<'a> {
     /// Threads; none: one for each core.
@@ -76,7 +79,8 @@ impl Pool<'_> {
         let work = || iter::from_fn(begin).map(one).collect::<Vec<_>>();
         let threads = self.jobs.or_else(|| available_parallelism().ok());
         let mut all = thread::scope(|scope| {
-            let threads = (0..threads.map_or(1, NonZeroUsize::get)).map(|_| scope.spawn(work));
+            let threads = (0..threads.map_or(1, NonZeroUsize::get).min(count).min(THREADS_MAX))
+                .map(|_| scope.spawn(work));
             let threads: Vec<_> = threads.collect();
             let told = threads.into_iter().map(|thread| thread.join());
             told.flat_map(|told| told.expect("panics are caught")).collect::<Vec<_>>()

@@ -86,6 +86,8 @@ pub struct CellSummary {
     pub broken: BTreeMap<&'static str, (u64, u64)>,
     /// Runs in which too little was seen.
     pub inconclusive: u64,
+    /// Runs in which no fault struck, though one was to.
+    pub unharmed: u64,
     /// Objectives that are missed.
     pub missed: Vec<Violation>,
     /// Objectives that these runs cannot decide.
@@ -225,6 +227,7 @@ pub fn summarize(comparison: &Comparison) -> Summary {
             services: services(records).map(|name| service(records, name)).collect(),
             split_brain: resources(records),
             broken: broken(records),
+            unharmed: records.iter().filter(|record| record.went_unharmed()).count() as u64,
             passed: count(|verdict| matches!(verdict, Verdict::Passed)),
             violated: count(|verdict| matches!(verdict, Verdict::Violated(_))),
             inconclusive: count(|verdict| matches!(verdict, Verdict::Inconclusive(_))),

@@ -68,7 +68,10 @@ pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
         };
         let Some(old) = summary.cells.iter().find(same) else { continue };
         for criterion in criteria {
-            for (what, worse, claim) in compare(*criterion, old, cell) {
+            for (what, mut worse, mut claim) in compare(*criterion, old, cell) {
+                if let (Some(false), unharmed @ 1..) = (worse, old.unharmed + cell.unharmed) {
+                    (worse, claim) = (None, format!("in {unharmed} runs no fault struck"));
+                }
                 judged.push(Judgement {
                     criterion: *criterion,
                     architecture: cell.architecture.clone(),
@@ -95,7 +98,11 @@ fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Co
                 "{} of {} runs without, {} of {} before",
                 now.events, now.of, old.events, old.of
             );
-            Some((new.resource.clone(), Some(now.upper < old.lower), claim))
+            Some((
+                new.resource.clone(),
+                tell_apart(old, now).then_some(now.upper < old.lower),
+                claim,
+            ))
         });
         return resources.collect();
     }
@@ -134,6 +141,9 @@ fn slower(
 
 /// Writes that could be read back before and cannot now may be lost.
 fn loses_more(old: &ServiceSummary, new: &ServiceSummary) -> (Option<bool>, String) {
+    if old.rpo.max.is_none() && new.rpo.max.is_none() {
+        return (Some(false), "nothing is written".to_string());
+    }
     let [unread_before, unread] = [old, new].map(|one| rare(one.rpo_censored, one.runs));
     let (old, new) = (&old.lost, &new.lost);
     if new.lower <= old.upper && unread_before.upper < unread.lower {
@@ -144,7 +154,12 @@ fn loses_more(old: &ServiceSummary, new: &ServiceSummary) -> (Option<bool>, Stri
         "{} of {} runs lose something, {} of {} before",
         new.events, new.of, old.events, old.of
     );
-    (Some(old.upper < new.lower), claim)
+    (tell_apart(old, new).then_some(old.upper < new.lower), claim)
+}
+
+/// Whether so many runs could show a difference, if it were all against none.
+fn tell_apart(old: &Share, new: &Share) -> bool {
+    rare(0, old.of).upper < rare(new.of, new.of).lower
 }
 
 #[cfg(test)]
@@ -179,6 +194,7 @@ mod tests {
         assert!(worse(later_by(600_000, 40)).contains(&Some(true)));
         assert!(worse(later_by(0, 40)).iter().all(|worse| *worse == Some(false)));
         assert!(worse(later_by(600_000, 2)).contains(&None));
+        assert!(!tell_apart(&rare(0, 6), &rare(0, 6)) && tell_apart(&rare(0, 7), &rare(0, 7)));
     }
 
     #[test]

@@ -181,9 +181,16 @@ pub(super) fn write_file(path: &Path, content: impl AsRef<[u8]>) -> Outcome {
     if let Some(parent) = path.parent() {
         std::fs::create_dir_all(parent).map_err(|error| failed(parent, error))?;
     }
-    let half = path.with_extension("part");
-    std::fs::write(&half, content).map_err(|error| failed(&half, error))?;
-    std::fs::rename(&half, path).map_err(|error| failed(path, error))
+    // A link, a device or a pipe is written through, and not replaced.
+    if path.symlink_metadata().is_ok_and(|there| !there.is_file()) {
+        return std::fs::write(path, content).map_err(|error| failed(path, error));
+    }
+    let half = path.with_added_extension(format!("{}.part", std::process::id()));
+    let written = std::fs::write(&half, content).and_then(|()| std::fs::rename(&half, path));
+    written.map_err(|error| {
+        let _never_made = std::fs::remove_file(&half);
+        failed(path, error)
+    })
 }
 
 /// Writes files into a folder.

@@ -8,11 +8,12 @@ use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use clap::{Args, value_parser};
 
 use super::builtin;
-use super::campaign::{Manner, replicate};
+use super::campaign::{Manner, replicate, stopped_by_user};
 use super::ci::CiArgs;
 use super::common::{
     Format, OutputArgs, SetArgs, complain, quoted, read_assumed, read_half, read_scenario,
@@ -308,6 +309,29 @@ impl CompareArgs {
         Ok(found)
     }
 
+    /// What became of the objectives of each cell that has some.
+    fn objectives(&self, summary: &Summary, designs: &[Design]) -> Vec<Told> {
+        let told = summary.cells.iter().filter_map(|cell| {
+            let design = designs.iter().find(|design| design.scenario.name == cell.architecture)?;
+            let missed = cell.missed.iter().map(|missed| missed.claim.clone());
+            let open: Vec<_> =
+                missed.chain(cell.undecided.iter().map(ToString::to_string)).collect();
+            let property = cell.missed.first().map(|missed| missed.property);
+            let property = property.or((!open.is_empty()).then_some(Told::INCONCLUSIVE));
+            let is_asked = !design.scenario.objectives.is_empty() && cell.not_applicable.is_none();
+            is_asked.then(|| Told {
+                name: format!("{} under {}: objectives", cell.architecture, cell.disaster),
+                file: design.file.clone(),
+                line: 1,
+                property: property.map(str::to_string),
+                claim: if open.is_empty() { "all are kept".to_string() } else { open.join("; ") },
+                reproduce: self.reproduce(),
+                fingerprint: String::new(),
+            })
+        });
+        told.collect()
+    }
+
     /// Whether a design does worse than the baseline.
     fn judge(&self, summary: &Summary, designs: &[Design], words: &Vocabulary) -> Outcome {
         let judged = worse::judge(summary, &self.fail_if_worse);
@@ -336,7 +360,12 @@ impl CompareArgs {
                 fingerprint: String::new(),
             }
         });
-        self.ci.tell(&told.collect::<Vec<_>>())?;
+        let objectives = self.objectives(summary, designs);
+        for one in objectives.iter().filter(|one| self.output.style.quiet && one.property.is_some())
+        {
+            complain(&format!("{}: {}", one.name, one.claim));
+        }
+        self.ci.tell(&told.chain(objectives).collect::<Vec<_>>())?;
         for one in judged.iter().filter(|one| one.worse != Some(false)) {
             let is = if one.worse.is_some() { "worse than the baseline" } else { "not decided" };
             complain(&format!("{} under {}: {is}: {}", one.architecture, one.disaster, one.claim));
@@ -347,6 +376,10 @@ impl CompareArgs {
         ) {
             (true, _) => Err(Failure::Status(1)),
             (false, false) => Err(Failure::Status(3)),
+            (false, true) if !judged.is_empty() && stopped_by_user().load(Ordering::Relaxed) => {
+                complain("not decided: it was stopped");
+                Err(Failure::Status(3))
+            }
             (false, true) => {
                 if !judged.is_empty() {
                     complain("no worse than the baseline");
@@ -364,7 +397,12 @@ pub(super) fn models(registry: &Registry) -> BTreeMap<String, String> {
 }
 
 pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
-    args.folder.prices()?; // a mistake there is told before hours are spent
+    let prices = args.folder.prices()?; // a mistake there is told before hours are spent
+    if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
+        let file = args.folder.prices.as_deref().unwrap_or("built in");
+        let why = format!("{file}: there is no role \"{role}\"; see `hadr list roles`");
+        return Err(Failure::BadInput(why));
+    }
     let grid = args.grid(&registry)?;
     if grid.scenarios.iter().all(Option::is_none) {
         let why = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());

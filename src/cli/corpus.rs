@@ -5,12 +5,14 @@
 //! Modelled on: TigerBeetle's CFO; etcd's table of reproductions, which nobody could re-run.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use super::ci::CiArgs;
 use super::common::{SetArgs, complain, print, read_scenario};
 use super::which::WhichRun;
 use super::{Failure, Outcome, compare};
 use crate::faults::Kind;
+use crate::oracle::{Gap, PROPERTIES};
 use crate::report::run_json::hex;
 use crate::report::told::Told;
 use crate::runner::{Record, Watch};
@@ -32,9 +34,12 @@ pub(super) fn judge(path: &str, ci: &CiArgs, registry: &Registry) -> Outcome {
     if files.is_empty() {
         return Err(Failure::BadInput(format!("{path}: no .toml file in this folder")));
     }
+    let words = Vocabulary::of(registry);
+    let read = files.iter().map(|file| read(&file.to_string_lossy(), &words));
+    let read: Vec<_> = read.collect::<Result<_, _>>()?; // a wrong one is told before any is run
     let mut all = Vec::new();
-    for file in &files {
-        let told = one(&file.to_string_lossy(), registry)?;
+    for (file, scenario) in files.iter().zip(&read) {
+        let told = one(&file.to_string_lossy(), scenario, registry)?;
         let word = if told.property.is_none() { "ok  " } else { "FAIL" };
         print(&format!("{word} {}: {}", told.file, told.claim));
         all.push(told);
@@ -64,18 +69,29 @@ fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(found)
 }
 
-/// What became of a finding; a property if its file does not expect that.
-fn one(file: &str, registry: &Registry) -> Result<Told, Failure> {
-    let words = Vocabulary::of(registry);
-    let scenario = read_scenario(file, &SetArgs::default(), &words)?;
-    let Some(finding) = &scenario.finding else {
+/// A scenario that is a finding of some property.
+fn read(file: &str, words: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
+    let scenario = read_scenario(file, &SetArgs::default(), words)?;
+    let Some(Finding { property, .. }) = &scenario.finding else {
         let why = format!("{file}: no [finding]: `hadr fuzz` writes one, `hadr run` runs the rest");
         return Err(Failure::BadInput(why));
     };
+    if !property.starts_with("model/") && PROPERTIES.iter().all(|known| known.name != property) {
+        let line = super::lines::of_finding(file);
+        return Err(Failure::BadInput(format!(
+            "{file}:{line}: there is no property \"{property}\"; see `hadr list properties`"
+        )));
+    }
+    Ok(scenario)
+}
+
+/// What became of a finding; a property if its file does not expect that.
+fn one(file: &str, scenario: &Scenario, registry: &Registry) -> Result<Told, Failure> {
+    let finding = scenario.finding.as_ref().expect("it was read as one");
     let scenario_file = file.to_string();
     let which = WhichRun { scenario: scenario_file, ..WhichRun::default() };
     let record = which.simulate(registry.clone(), Watch::default())?.record;
-    let (unexpected, outcome) = outcome(finding, &record, &scenario);
+    let (unexpected, outcome) = outcome(finding, &record, scenario);
     Ok(Told {
         name: scenario.name.clone(),
         file: file.to_string(),
@@ -109,7 +125,20 @@ fn outcome<'a>(
         None if struck.contains(&false) && !struck.contains(&true) => {
             (Some(Told::INCONCLUSIVE), "none of its faults strikes any more".to_string())
         }
-        None => (None, format!("{own} holds")),
+        None => match record.gaps.iter().find(|gap| hides(gap, own)) {
+            Some(gap) => (Some(Told::INCONCLUSIVE), format!("{own} was not seen to hold: {gap}")),
+            None => (None, format!("{own} holds")),
+        },
+    }
+}
+
+/// Whether a property may break unseen behind a gap.
+fn hides(gap: &Gap, own: &str) -> bool {
+    match gap {
+        Gap::FaultNeverStruck { .. } => false,
+        Gap::CheckerGaveUp { property } => *property == own,
+        Gap::AuditIncomplete { .. } => own.starts_with("audit/"),
+        Gap::Unseen { .. } => true,
     }
 }
 

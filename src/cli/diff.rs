@@ -53,8 +53,9 @@ pub(super) fn first_difference(one: &WhichRun, other: &str, registry: Registry) 
     let other = WhichRun { scenario: other.to_string(), ..WhichRun::default() };
     let other = meant(other, one.seed.unwrap_or_default(), &registry)?;
     let (left, right) = (lines(&one, &registry)?, lines(&other, &registry)?);
+    // By names: with other processes beside it, the same one has another number.
     let same = |(a, b): &(&(Stamped, String), &(Stamped, String))| {
-        (a.0.at, a.0.by, a.0.note) == (b.0.at, b.0.by, b.0.note)
+        a.1 == b.1 && (a.0.note == b.0.note || a.0.by != b.0.by)
     };
     let common = left.iter().zip(&right).take_while(same).count();
     if common == left.len() && common == right.len() {

@@ -71,6 +71,7 @@ pub(super) struct TraceArgs {
     /// Show instead where the history of this other run parts from it: a scenario, a finding or a
     /// run.json
     #[arg(long, value_name = "FILE", help_heading = "Output")]
+    #[arg(conflicts_with_all = ["format", "output"])]
     diff: Option<String>,
 
     /// What is written

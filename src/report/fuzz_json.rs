@@ -1,7 +1,7 @@
 //! Fuzz, as JSON: `hadr.fuzz/1`.
 //!
 //! Here: what a search saw.
-//! Never here: its findings' files.
+//! Never here: what stands in its findings' files.
 //! Modelled on: DESIGN 7.
 
 use std::collections::BTreeMap;
@@ -11,14 +11,15 @@ use serde_json::{Value, json};
 use super::fuzz_text::phase;
 use crate::campaign::fuzz::Searched;
 
-/// The whole search.
-pub fn searched(searched: &Searched) -> Value {
+/// The whole search; `files`: where each finding is stored.
+pub fn searched(searched: &Searched, files: &[String]) -> Value {
     let hits = searched
         .hits
         .iter()
         .map(|(hit, count)| json!({ "kind": hit.kind, "phase": phase(hit), "struck": count }));
-    let found = searched.found.iter().map(|found| {
+    let found = searched.found.iter().zip(files).map(|(found, file)| {
         json!({
+            "file": file,
             "property": found.violation.property,
             "claim": found.violation.claim,
             "run": found.run,

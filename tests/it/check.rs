@@ -312,7 +312,7 @@ if it sets a timer that every failover feels (the session, the pace of health ch
 the time-out of a connect): the run must be that of the value that counts, and another one once the
 line is heard. That Hadoop passes the line over, the run takes from the import.
 
-Three proofs show the consequence of a fault that stands for the line, and do not depend on the line:
+Three proofs show what a fault does that stands for the line, and do not depend on the line itself:
 `disks/temporary-directory` (a disk is wiped), `stock/edits-beside-images` (it stalls), and
 `names/addresses-move` (old addresses are kept for 30 s, and then for 5).
 

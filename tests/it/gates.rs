@@ -61,7 +61,9 @@ fn a_search_finds_what_never_comes_back_and_a_replay_says_what_became_of_it() {
     assert_eq!(replay(&finding), 0, "a planted bug is expected to show");
     let to_hold = finding.replace("verdict = \"violated\"", "verdict = \"passed\"");
     assert_eq!(replay(&to_hold), 1);
-    assert_eq!(replay(&to_hold.replace("property = \"", "property = \"renamed-")), 1);
+    let of = |property: &str| to_hold.replace("y = \"role/belief", &format!("y = \"{property}"));
+    assert_eq!(replay(&of("log/matching")), 1, "another one breaks in its place");
+    assert_eq!(replay(&of("role/beleif")), 2);
 }
 
 #[test]
@@ -168,4 +170,59 @@ fn a_key_that_is_set_by_hand_and_read_by_nobody_is_refused() {
     assert_eq!(outcome(&["run", &design]).2, 0, "in a file there are many such");
     let (_, why, status) = outcome(&["run", &design, "--set", "config.zookeeper.no.such.key=1"]);
     assert!(status == 2 && why.contains("no model reads \"no.such.key\""), "{why}");
+}
+
+/// Nothing is learnt of a disaster that never strikes, nor of losses from a few runs.
+#[test]
+fn a_gate_is_not_passed_by_runs_that_tried_nothing() {
+    let folder = Folder::new();
+    let design = format!("objectives = [\"rto_max < 2m\"]\n{ENSEMBLE}{WRITER}");
+    let design = folder.file("design.toml", &design);
+    let (junit, out) = (folder.path("junit.xml"), folder.path("out"));
+    let gate = |trigger: &str, more: &[&str]| {
+        let fault =
+            format!("[[fault]]\nkind = \"kill\"\ntarget = \"zookeeper\"\nfor = \"1s\"\n{trigger}");
+        let disaster = folder.file("kill.toml", &fault);
+        let (junit, out) = (junit.to_string_lossy(), out.to_string_lossy());
+        let words = ["compare", &design, &disaster, "--set", "run.horizon=5m", "--quiet"];
+        let status = outcome(&[&words[..], &["--junit", &junit, "--out", &out], more].concat()).2;
+        (status, folder.read("junit.xml").contains("<failure"))
+    };
+    let (strikes, never) = ("at = \"1s\"", "on = { claimed = \"active\" }");
+    assert_eq!(gate(strikes, &["--runs", "2"]), (0, false));
+    assert_eq!(gate(never, &["--runs", "2"]), (3, true));
+    let beside = |runs| ["--baseline", &design, "--fail-if-worse", "rpo", "--runs", runs];
+    assert_eq!(gate(strikes, &beside("2")), (3, true));
+    assert_eq!(gate(strikes, &beside("7")), (0, false));
+}
+
+#[test]
+fn a_finding_that_was_not_watched_for_long_enough_is_not_mended() {
+    let folder = Folder::new();
+    let fault =
+        "kind = \"kill\"\ntarget = \"zookeeper\"\npick = \"all\"\nat = \"1s\"\nfor = \"59s\"";
+    let found = "property = \"service/returns-after-heal\"\nseed = 0";
+    let status = |horizon: &str| {
+        let text = format!("{ENSEMBLE}{WRITER}[[fault]]\n{fault}\n[finding]\n{found}\n");
+        let design = folder.file("design.toml", &text);
+        let text =
+            format!("include = {design:?}\nrun = {{ horizon = {horizon:?}, jitter = \"0s\" }}");
+        outcome(&["replay", &folder.file("found.toml", &text)]).2
+    };
+    assert_eq!(["60100ms", "5m"].map(status), [3, 0]);
+}
+
+#[cfg(unix)]
+#[test]
+fn what_is_written_spares_links_and_neighbours() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
+    let (target, link) = (folder.file("target.txt", ""), folder.path("link.txt"));
+    std::os::unix::fs::symlink(&target, &link).expect("a link");
+    folder.file("plain.part", "mine");
+    for path in [&link, &folder.path("plain.txt")] {
+        assert_eq!(outcome(&["trace", &design, "--to", "1", "-o", &path.to_string_lossy()]).2, 0);
+    }
+    assert!(link.is_symlink() && folder.read("target.txt") == folder.read("plain.txt"));
+    assert_eq!(folder.read("plain.part"), "mine");
 }

@@ -252,7 +252,8 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             }
         }
         Format::Json => {
-            args.output.print(&report::pretty(&report::fuzz_json::searched(&searched)));
+            let files: Vec<_> = stored.iter().map(|one| one.path.display().to_string()).collect();
+            args.output.print(&report::pretty(&report::fuzz_json::searched(&searched, &files)));
         }
     }
     if !searched.found.is_empty() {

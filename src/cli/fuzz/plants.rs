@@ -40,7 +40,7 @@ pub(super) fn score(
     for plant in plants.into_iter().filter(|plant| is_asked(plant.difficulty.name())) {
         design.plants = vec![plant.name.to_string()];
         let hash = design.calm(&[])?.hash;
-        for root in how.root..how.root + roots {
+        for root in (0..roots).map(|nth| how.root.wrapping_add(nth)) {
             let key = format!("{} {root} {} {hash:016x}", plant.name, how.runs);
             if !known.contains_key(&key) {
                 let hunt = hunt(design, Manner { root, ..how }, pool)?;

@@ -4,7 +4,7 @@
 //! Never here: what is simpler (`campaign::shrink`).
 //! Modelled on: Hypothesis' database; TigerBeetle's seeds, which carry their commit.
 
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use super::super::common::{complain, write_file};
 use super::super::which::WhichRun;
@@ -105,17 +105,12 @@ impl Design {
 
 /// A path as an include of a file in `folder`.
 fn seen_from(folder: &Path, file: &Path) -> String {
-    let absolute = |path: &Path| {
-        let path = std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
-        path.components().fold(PathBuf::new(), |mut plain, part| {
-            if part == Component::ParentDir {
-                plain.pop();
-            } else {
-                plain.push(part);
-            }
-            plain
-        })
-    };
+    if !file.exists() {
+        return file.to_string_lossy().into_owned(); // it comes with the program
+    }
+    // Whoever follows `..` out of a link ends up beside its target.
+    let _written_later = std::fs::create_dir_all(folder);
+    let absolute = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_path_buf());
     let (folder, file) = (absolute(folder), absolute(file));
     let common = folder.components().zip(file.components()).take_while(|(a, b)| a == b).count();
     let up = folder.components().skip(common).map(|_| Path::new(".."));
