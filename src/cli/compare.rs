@@ -365,6 +365,9 @@ impl CompareArgs {
         {
             complain(&format!("{}: {}", one.name, one.claim));
         }
+        let is_gate = !(judged.is_empty() && objectives.is_empty());
+        let is_missed = summary.cells.iter().any(|cell| !cell.missed.is_empty());
+        let is_cut_short = is_gate && !is_missed && stopped_by_user().load(Ordering::Relaxed);
         self.ci.tell(&told.chain(objectives).collect::<Vec<_>>())?;
         for one in judged.iter().filter(|one| one.worse != Some(false)) {
             let is = if one.worse.is_some() { "worse than the baseline" } else { "not decided" };
@@ -376,7 +379,7 @@ impl CompareArgs {
         ) {
             (true, _) => Err(Failure::Status(1)),
             (false, false) => Err(Failure::Status(3)),
-            (false, true) if !judged.is_empty() && stopped_by_user().load(Ordering::Relaxed) => {
+            (false, true) if is_cut_short => {
                 complain("not decided: it was stopped");
                 Err(Failure::Status(3))
             }

@@ -219,7 +219,9 @@ fn run(copy: &Path, tests: &BTreeSet<&str>, dropped: &str) -> Output {
 #[expect(clippy::disallowed_methods, reason = "a developer says which part of the table to try")]
 fn without_its_mechanism_each_test_fails() {
     let only = std::env::var("HADR_ABLATIONS").unwrap_or_default();
-    let is_asked = |one: &&Ablation| one.of.starts_with(&only) || one.test.starts_with(&only);
+    let is_asked = |one: &&Ablation| {
+        only.split(';').any(|only| one.of.starts_with(only) || one.test.starts_with(only))
+    };
     let table = || ablations().filter(is_asked);
     let copy = weave();
     let all = table().map(|ablation| ablation.test).collect();

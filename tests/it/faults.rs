@@ -320,3 +320,34 @@ fn a_typo_wakes_no_dead_and_strikes_nobody_who_cannot_read_it() {
     assert!(60 <= silence_s(&run(&(typo("tickTime") + kill))));
     assert_eq!(run(&typo("dfs.image.transfer.timeout")).faults[0].at, None);
 }
+
+#[test]
+fn what_can_do_nothing_has_not_struck_and_says_why() {
+    let command = "command = \"fencing-scripts\"\narguments = [\"fail\"]\nat = \"1s\"";
+    let lasts = "at = \"1s\"\nfor = \"1s\"";
+    for (plan, reason) in [
+        (fault("cut", "everything", lasts), "no other host"),
+        (fault("cut", "zk1", &format!("from = \"zk1\"\n{lasts}")), "no other host"),
+        (fault("admin", "zk1", command), "does not take these arguments"),
+        (fault("disk-wipe", "jn1", &format!("files = \"snapshot\"\n{lasts}")), "no such files"),
+    ] {
+        let gaps = run_on("zookeeper = 1\njournalnode = 1", "zk-write", &plan).gaps;
+        assert!(gaps.iter().any(|gap| gap.to_string().contains(reason)), "{plan}: {gaps:?}");
+    }
+    let at_once = run(&fault("restore", "zk1", "taken = \"5s\"\nat = \"5s\""));
+    assert!(at_once.faults[0].at.is_some());
+}
+
+#[test]
+fn who_looks_after_the_daemons_is_no_onset() {
+    let killed = fault("kill", "zk1", "at = \"1s\"\nfor = \"10s\"");
+    let record =
+        run(&(killed + &fault("supervise", "everything", "at = \"1100ms\"\nuntil = \"never\"")));
+    assert_eq!(Some(record.services[0].measure.outages[0].onset), record.faults[0].at);
+}
+
+#[test]
+fn a_link_that_flaps_without_a_pause_is_refused() {
+    let flap = r#"fault=[{kind="flap",target="nn1",down="0s",up="0s",at="1s",for="1s"}]"#;
+    assert!(Case::load("nn-process-kill", &[flap]).is_err_and(|why| why.contains("1ms")));
+}

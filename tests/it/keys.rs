@@ -87,3 +87,17 @@ fn every_row_has_one_name_a_meaning_and_values_that_it_accepts() {
         }
     }
 }
+
+#[test]
+fn a_key_of_3_4_does_nothing_under_3_3() {
+    let digests = |release: &str| {
+        [1, 5].map(|handlers| {
+            let profile = format!("config.hdfs.profile=\"hadoop-{release}\"");
+            let handlers = format!("config.hdfs.dfs.journalnode.handler.count={handlers}");
+            let case = crate::runs::Case::load("nn-process-kill", &[&profile, &handlers]);
+            case.expect("a committed case").run(0).digest
+        })
+    };
+    let ([one, five], [old_one, old_five]) = (digests("3.4"), digests("3.3"));
+    assert!(one != five && old_one == old_five);
+}
