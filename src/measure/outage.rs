@@ -409,9 +409,8 @@ impl Tracker {
             span.good_after.get_or_insert(good);
         }
         if let Some(span) = self.joined.last_mut() {
-            if span.awaited.take_if(|awaited| *awaited == by).is_some() || span.ended_by.is_none() {
-                span.ended_by = Some(good.event);
-            }
+            let is_awaited = span.awaited.take_if(|awaited| *awaited == by).is_some();
+            span.ended_by = span.ended_by.filter(|_| !is_awaited).or(Some(good.event));
         }
         self.bad_last = None;
     }
