@@ -258,7 +258,8 @@ impl<'a> Ctx<'a> {
         self.core.discard(slot);
     }
 
-    /// Closes after what was sent. No event follows.
+    /// Closes after what was sent. No event follows; but behind work, the socket is open until
+    /// that is done.
     pub fn close(&mut self, conn: Conn) {
         self.ask(Effect::Close { conn, abort: false });
     }

@@ -221,7 +221,10 @@ impl Core {
                 let gate = gate.map_or(EventId(0), |gate| self.opened((process, gate), conn));
                 self.send(conn, message, gate);
             }
-            Effect::Close { conn, abort } => self.close(conn, abort),
+            Effect::Close { conn, abort } => {
+                self.forget_unread(process, conn);
+                self.close(conn, abort);
+            }
             Effect::Listen(listener) => {
                 let listening = &mut self.processes[process.index()].listening;
                 listening.retain(|open| open.port != listener.port);

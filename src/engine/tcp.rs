@@ -326,6 +326,21 @@ impl Core {
         }
     }
 
+    /// A closed socket says nothing more, not even what came while its process did not run.
+    pub(super) fn forget_unread(&mut self, process: ProcessId, conn: Conn) {
+        let mut unread = Vec::new();
+        self.processes[process.index()].parked.retain(|waiting| {
+            let is_its = waiting.delivery.connection().is_some_and(|(of, _)| of == conn);
+            unread.extend(waiting.delivery.message().filter(|_| is_its));
+            !is_its
+        });
+        self.refresh_waits(process);
+        for message in unread {
+            self.read_late(conn, message);
+            self.discard(message);
+        }
+    }
+
     pub(super) fn is_blocked(&self, conn: Conn) -> bool {
         self.conns.get(conn.slot()).is_some_and(|connection| {
             let waiting = &connection.streams[conn.side()].waiting;

@@ -48,6 +48,7 @@ const ANSWERED: u64 = 2;
 const RESET: u64 = 3;
 const CONNECTED: u64 = 4;
 const GIVEN_UP: u64 = 5;
+const CLOSED: u64 = 6;
 
 fn tell(ctx: &mut Ctx<'_>, what: u64, number: u32) {
     ctx.note(Note { kind: 99, fields: [what, number.into(), 0, 0, 0] });
@@ -113,6 +114,21 @@ impl Process for Slow {
     }
 }
 
+/// Asks twice, and hangs up at the first answer.
+#[derive(Clone)]
+struct Hasty(Caller);
+
+impl Process for Hasty {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        self.0.step(input, ctx);
+        if let Input::Connection(conn, ConnEvent::Message(_)) = input {
+            ctx.close(conn);
+        } else if let Input::Connection(_, ConnEvent::Closed) = input {
+            tell(ctx, CLOSED, 0);
+        }
+    }
+}
+
 struct Stage {
     world: World,
     hosts: [HostId; 2],
@@ -167,6 +183,22 @@ impl Stage {
 
 fn of(what: u64, told: &[(u64, u64, u64)]) -> Vec<(u64, u64)> {
     told.iter().filter(|told| told.0 == what).map(|(_, number, at)| (*number, *at)).collect()
+}
+
+#[test]
+fn what_came_during_a_pause_is_not_told_of_a_socket_that_is_closed_since() {
+    let mut stage = stage_of(1, |server| Box::new(Hasty(Caller(server, 2))));
+    let [caller, server] = stage.processes;
+    let at = |us| SimTime::START + SimDuration::from_micros(us);
+    stage.world.advance(at(1_002_500));
+    stage.world.stop(caller);
+    stage.world.advance(at(2_000_000));
+    stage.world.kill(server);
+    stage.world.advance(at(3_000_000));
+    stage.world.resume(caller);
+    let told = stage.told();
+    assert_eq!(of(SERVED, &told).len(), 2);
+    assert_eq!((of(ANSWERED, &told), of(CLOSED, &told)), (vec![(1, 2_000)], vec![]));
 }
 
 /// Linux, ip-sysctl: 127 s with six retries, 131 s since four more come a second apart.

@@ -163,7 +163,7 @@ impl Held {
 
     /// The download lies beside the log; it is synced before it counts.
     pub(super) fn on_fetched(&mut self, edits: &[Edit], ctx: &mut Ctx<'_>) {
-        self.fetch = None; // what its connection says while the disk works must not end it again
+        self.fetch = None;
         let (start, epoch) = self.download.expect("a download was asked for");
         let file = self.files.download(start, epoch);
         ctx.remove(file);
