@@ -1,8 +1,11 @@
 //! The tutorial's programs do what they say.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use hadr::engine::SimDuration;
+use hadr::campaign::pool::Panicked;
+use hadr::engine::time::Monotonic;
+use hadr::engine::{Ctx, Input, Process, SimDuration, Tag};
 use hadr::measure::Rto;
 use hadr::oracle::Verdict;
 use hadr::runner::{Record, Session, Watch};
@@ -11,6 +14,7 @@ use hadr::systems::piped::{Piped, Surroundings};
 use hadr::systems::{Registry, RoleSpec, System};
 
 use crate::cases::Disk;
+use crate::runs::Case;
 
 #[expect(dead_code, reason = "its main prints")]
 #[path = "../../examples/flow_resumes.rs"]
@@ -179,6 +183,46 @@ fn a_program_that_fails_is_bad_input_and_what_it_was_told_is_said() {
         hadr::fuzz::Fuzz::of(path).with(SYSTEM).set("topology.replace.lease-server=ends-at-once");
     let Err(hadr::fuzz::Finding::BadInput(why)) = fuzz.runs(1).check() else { panic!("it ran") };
     assert!(why.starts_with("the program `false`: it ") && why.contains("started"), "{why}");
+}
+
+/// Fails when a timer of a second takes two.
+#[derive(Clone)]
+struct Punctual(Option<Monotonic>);
+
+impl Process for Punctual {
+    fn step(&mut self, _: Input, ctx: &mut Ctx<'_>) {
+        let now = ctx.now().monotonic;
+        let last = self.0.replace(now).unwrap_or(now);
+        assert!(now.since(last) < SimDuration::from_secs(2), "it was kept waiting");
+        ctx.arm(SimDuration::from_secs(1), Tag::new(0));
+    }
+}
+
+#[test]
+fn a_run_of_a_search_that_panics_leaves_a_file_that_does() {
+    const PUNCTUAL: RoleSpec = RoleSpec {
+        name: "punctual",
+        build: |_, _| Ok(Box::new(Punctual(None))),
+        ..my_controller::MINE.roles[0][0]
+    };
+    const SYSTEM: System =
+        System { roles: &[my_controller::MINE.roles[0], &[PUNCTUAL]], ..my_controller::MINE };
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/scenario.toml");
+    let fuzz = hadr::fuzz::Fuzz::of(path).with(SYSTEM).set("topology.roles.punctual=1");
+    let fuzz = fuzz.findings_in(folder.path()).runs(128);
+    let said = |run: &dyn Fn()| {
+        let cause = catch_unwind(AssertUnwindSafe(run)).expect_err("it panics");
+        Panicked::of(0, cause.as_ref()).message
+    };
+    let search = said(&|| drop(fuzz.check()));
+    let file = search.strip_prefix("a run panicked: hadr replay ").expect(&search);
+    let registry = Arc::new(Registry::builtin().with(SYSTEM));
+    let loaded = load(file, &[], &Disk, &Vocabulary::of(&registry)).expect("it is a scenario");
+    let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
+    let seed = scenario.finding.as_ref().expect("it is a finding").seed;
+    let case = Case { scenario: Arc::new(*scenario), registry };
+    assert_eq!(said(&|| drop(case.run(seed))), "it was kept waiting");
 }
 
 #[test]

@@ -14,6 +14,7 @@ mod sweep;
 mod ways;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use self::corpus::{Corpus, Kept};
@@ -67,6 +68,17 @@ pub struct Found {
     pub plan: Vec<Fault>,
     /// What broke first.
     pub violation: Violation,
+}
+
+/// A run that did not come to its end, and ended the search.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Aborted {
+    /// Its seed.
+    pub seed: u64,
+    /// Its faults, but for the last act.
+    pub plan: Vec<Fault>,
+    /// What it said, and who is to blame.
+    pub panicked: Panicked,
 }
 
 /// What a search saw.
@@ -125,8 +137,8 @@ impl Search<'_> {
     /// Searches until the runs are used up, something is found, or somebody stops it.
     ///
     /// # Errors
-    /// A branch that panicked, with its seed and plan so far.
-    pub fn run(&self, pool: &Pool<'_>) -> Result<Searched, Panicked> {
+    /// The first run that panicked.
+    pub fn run(&self, pool: &Pool<'_>) -> Result<Searched, Aborted> {
         let mut searched = Searched::default();
         let mut corpus = Corpus::knowing(self.root, &self.known);
         // Nobody waits for steps that no run has taken yet.
@@ -167,20 +179,23 @@ impl Search<'_> {
     }
 
     /// Only a finding ends a round early, not whoever stops the search.
-    fn round(&self, branches: &[Branch], pool: &Pool<'_>) -> Result<Vec<Tried>, Panicked> {
-        let is_last = |branch: &Vec<Tried>| {
-            self.first
-                && branch.iter().any(|run| !(run.is_excused || run.judged.violations.is_empty()))
+    fn round(&self, branches: &[Branch], pool: &Pool<'_>) -> Result<Vec<Tried>, Aborted> {
+        let finds = |run: &Tried| !(run.is_excused || run.judged.violations.is_empty());
+        let is_last = |branch: &Result<Vec<Tried>, Aborted>| match branch {
+            Ok(runs) => self.first && runs.iter().any(finds),
+            Err(_) => true,
         };
         let found = AtomicBool::new(false);
         let pool = Pool { stop: &found, progress: &|_| {}, ..*pool };
-        let mut tried = pool.run(branches.len(), |nth| {
+        let tried = pool.run(branches.len(), |nth| {
             let branch = self.explore(&branches[nth]);
             found.fetch_or(is_last(&branch), Ordering::Relaxed);
             branch
-        })?;
+        });
+        let mut tried = tried.expect("a branch catches the panics of its runs");
         // What other threads had begun behind it does not count.
         tried.truncate(tried.iter().position(is_last).map_or(tried.len(), |last| last + 1));
+        let tried: Vec<Vec<Tried>> = tried.into_iter().collect::<Result<_, _>>()?;
         Ok(tried.into_iter().flatten().collect())
     }
 
@@ -233,20 +248,26 @@ impl Search<'_> {
         Branch { seed: *seed, plan: Vec::new(), at: SimDuration::ZERO, futures }
     }
 
-    fn explore(&self, branch: &Branch) -> Vec<Tried> {
-        let mut trunk = (self.warm)(branch.seed);
-        let zero = trunk.now();
-        trunk.add_faults(&[looked_after()]);
-        trunk.add_faults(&branch.plan);
-        trunk.advance(zero + branch.at);
+    fn explore(&self, branch: &Branch) -> Result<Vec<Tried>, Aborted> {
+        let seed = branch.seed;
+        let (trunk, zero) = caught(seed, &branch.plan, || {
+            let mut trunk = (self.warm)(seed);
+            let zero = trunk.now();
+            trunk.add_faults(&[looked_after()]);
+            trunk.add_faults(&branch.plan);
+            trunk.advance(zero + branch.at);
+            (trunk, zero)
+        })?;
         let run = |future: &Vec<Fault>| {
-            let mut run = trunk.clone();
-            run.add_faults(future);
             let plan: Vec<Fault> = branch.plan.iter().chain(future).cloned().collect();
-            let judged = run.judge();
-            let is_excused =
-                !judged.violations.is_empty() && self.breaks_honest(branch.seed, &plan);
-            Tried { seed: branch.seed, plan, zero, judged, is_excused }
+            let (judged, is_excused) = caught(seed, &plan, || {
+                let mut run = trunk.clone();
+                run.add_faults(future);
+                let judged = run.judge();
+                let is_excused = !judged.violations.is_empty() && self.breaks_honest(seed, &plan);
+                (judged, is_excused)
+            })?;
+            Ok(Tried { seed, plan, zero, judged, is_excused })
         };
         branch.futures.iter().map(run).collect()
     }
@@ -305,4 +326,13 @@ impl Search<'_> {
         corpus.ways.learn(judged.behaviour.steps(), seed, &struck);
         corpus.learn(judged.behaviour.features(), seed, struck);
     }
+}
+
+/// A panic is worth little without the faults that led to it.
+fn caught<T>(seed: u64, plan: &[Fault], run: impl FnOnce() -> T) -> Result<T, Aborted> {
+    catch_unwind(AssertUnwindSafe(run)).map_err(|cause| Aborted {
+        seed,
+        plan: plan.to_vec(),
+        panicked: Panicked::of(0, cause.as_ref()),
+    })
 }

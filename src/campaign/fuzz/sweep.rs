@@ -10,9 +10,9 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
-use super::{Branch, Search, Searched, Tried};
+use super::{Aborted, Branch, Search, Searched, Tried};
 use crate::campaign::fuzz::corpus::Corpus;
-use crate::campaign::pool::{Panicked, Pool};
+use crate::campaign::pool::Pool;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::faults::draw::each_kind;
 use crate::faults::{Fault, Trigger, When, Window};
@@ -32,7 +32,7 @@ impl Search<'_> {
     ///
     /// # Errors
     /// A run that panicked.
-    pub fn sweep(&self, leg: u64, pool: &Pool<'_>) -> Result<Searched, Panicked> {
+    pub fn sweep(&self, leg: u64, pool: &Pool<'_>) -> Result<Searched, Aborted> {
         let mut searched = Searched::default();
         let mut corpus = Corpus::knowing(self.root, &[]);
         let faults = each_kind(self.palette);

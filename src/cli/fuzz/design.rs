@@ -5,6 +5,7 @@
 //! Modelled on: `hadr check --prove`, which sets over a design what anybody could.
 
 use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -13,7 +14,7 @@ use super::super::common::{SetArgs, read_scenario};
 use super::super::which::check_plants;
 use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Search, Searched};
-use crate::campaign::pool::{Panicked, Pool};
+use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
 use crate::faults::{Fault, Kind};
 use crate::oracle::sometimes::HEALED;
@@ -30,6 +31,8 @@ pub(super) struct Design {
     pub(super) words: Vocabulary,
     /// The command that repeats it.
     pub(super) reproduce: String,
+    /// Where its findings are written.
+    pub(super) folder: PathBuf,
 }
 
 /// What a search is told.
@@ -68,12 +71,12 @@ impl Design {
         (file, set): (&str, SetArgs),
         plants: &[String],
         registry: Registry,
-        reproduce: String,
+        (reproduce, folder): (String, &Path),
     ) -> Result<Design, Failure> {
         check_plants(plants, &registry)?;
         let (words, registry) = (Vocabulary::of(&registry), Arc::new(registry));
-        let (file, plants) = (file.to_string(), plants.to_vec());
-        let mut design = Design { file, set, plants, registry, words, reproduce };
+        let (file, plants, folder) = (file.to_string(), plants.to_vec(), folder.to_path_buf());
+        let mut design = Design { file, set, plants, registry, words, reproduce, folder };
         let is_set = design.set.sets.iter().any(|set| set.starts_with(HORIZON));
         if !is_set && design.read(&[])?.run.horizon < HORIZON_MIN {
             design.set.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
@@ -212,10 +215,6 @@ impl Design {
             None => search.run(pool),
             Some(_) => search.sweep(nth, pool),
         };
-        searched.map_err(|panicked| self.bug(&panicked))
-    }
-
-    pub(super) fn bug(&self, panicked: &Panicked) -> Failure {
-        Failure::of_run(panicked, self.reproduce.clone())
+        searched.map_err(|aborted| self.store_aborted(&aborted))
     }
 }

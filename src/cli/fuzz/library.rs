@@ -108,11 +108,12 @@ impl Fuzz {
     /// The first finding, why none says little, or what is wrong with the scenario.
     ///
     /// # Panics
-    /// If a run panics.
+    /// If a run panics; its plan is written as a finding is.
     pub fn check(&self) -> Result<(), Finding> {
         let scenario = (self.file.as_str(), SetArgs { sets: self.sets.clone() });
         let reproduce = format!("a test of {}, root {}", self.file, self.root);
-        let design = Design::open(scenario, &self.plants, self.registry.clone(), reproduce)
+        let told = (reproduce, self.folder.as_path());
+        let design = Design::open(scenario, &self.plants, self.registry.clone(), told)
             .map_err(Finding::of)?;
         let how = Manner {
             root: self.root,
@@ -129,7 +130,7 @@ impl Fuzz {
             let doubt = design.doubt(&searched).map_err(Finding::of)?;
             return doubt.map_or(Ok(()), |why| Err(Finding::Inconclusive(why.to_string())));
         };
-        let stored = design.store(found, &self.folder, &pool).map_err(Finding::of)?;
+        let stored = design.store(found, &pool).map_err(Finding::of)?;
         let (property, claim) = (found.violation.property.to_string(), &found.violation.claim);
         Err(Finding::Broken { property, claim: claim.clone(), file: stored.path })
     }

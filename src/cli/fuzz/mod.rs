@@ -206,7 +206,7 @@ impl FuzzArgs {
 
 pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let scenario = (args.scenario.as_str(), args.set.clone());
-    let mut design = Design::open(scenario, &args.plants, registry, args.reproduce())?;
+    let mut design = Design::open(scenario, &args.plants, registry, (args.reproduce(), &args.out))?;
     if !design.read(&[])?.objectives.is_empty() && !args.output.style.quiet {
         complain("a search judges properties; `hadr compare` judges the scenario's objectives");
     }
@@ -223,7 +223,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let pool = Pool { jobs: args.jobs, progress: &progress, stop: &stop };
     if !args.score.is_empty() {
         let which = (&args.score[..], &args.difficulty[..], args.roots);
-        let table = plants::score(&mut design, which, args.manner(), (&args.out, &pool))?;
+        let table = plants::score(&mut design, which, args.manner(), &pool)?;
         args.output.print(&table);
         return Ok(());
     }
@@ -232,7 +232,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &never };
     let mut stored = Vec::new();
     for found in &searched.found {
-        stored.push(design.store(found, &args.out, &pool)?);
+        stored.push(design.store(found, &pool)?);
     }
     match args.output.format {
         Format::Text => {

@@ -24,7 +24,7 @@ pub(super) fn score(
     design: &mut Design,
     (words, grades, roots): (&[String], &[String], u64),
     how: Manner,
-    (folder, pool): (&Path, &Pool<'_>),
+    pool: &Pool<'_>,
 ) -> Result<String, Failure> {
     let wanted = |name: &str| words.iter().any(|word| name.starts_with(word.as_str()));
     let registry = design.registry.clone();
@@ -33,7 +33,7 @@ pub(super) fn score(
         let why = format!("--score {}: no such plant; see hadr list plants", words.join(","));
         return Err(Failure::BadInput(why));
     }
-    let file = folder.join("plants.json");
+    let file = design.folder.join("plants.json");
     let mut known = read(&file);
     let mut hunts: BTreeMap<&str, Vec<Hunt>> = BTreeMap::new();
     let is_asked = |grade: &str| grades.is_empty() || grades.iter().any(|asked| asked == grade);
