@@ -1,14 +1,17 @@
 //! Every scenario file runs, and does what its `expect` block says.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex, OnceLock};
 
 use hadr::campaign::expect::disappointments;
 use hadr::campaign::pool::Pool;
-use hadr::runner::{Session, Watch};
+use hadr::runner::{Record, Watch};
 use hadr::scenario::{Document, FileReader, Loaded, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
+
+use crate::runs::Case;
 
 pub(crate) struct Disk;
 
@@ -38,6 +41,13 @@ pub(crate) fn scenarios(folder: &str) -> Vec<PathBuf> {
     found
 }
 
+/// The run of a case under seed 0, with its census: two tests need it, and one of them makes it.
+pub(crate) fn first_run(path: &Path, case: &Case) -> Record {
+    static RUNS: Mutex<BTreeMap<PathBuf, Arc<OnceLock<Record>>>> = Mutex::new(BTreeMap::new());
+    let run = RUNS.lock().expect("nobody panics here").entry(path.into()).or_default().clone();
+    run.get_or_init(|| case.open(0, Watch { census: true, ..Watch::default() }).finish()).clone()
+}
+
 /// What is wrong with these files; their runs are spread over the cores.
 fn check_all(paths: Vec<PathBuf>) {
     let registry = Arc::new(Registry::builtin());
@@ -56,12 +66,12 @@ fn check_all(paths: Vec<PathBuf>) {
     assert!(!cases.is_empty(), "no scenario");
     let seeds = |scenario: &Scenario| 0..u64::from(scenario.expect.seeds.max(1));
     let runs: Vec<_> =
-        cases.iter().flat_map(|(_, case)| seeds(case).map(move |seed| (case, seed))).collect();
+        cases.iter().flat_map(|case| seeds(&case.1).map(move |seed| (case, seed))).collect();
     let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
     let records = pool.run(runs.len(), |index| {
-        let (scenario, seed) = runs[index];
-        let session = Session::open(scenario.clone(), registry.clone(), seed, Watch::default());
-        session.expect("a committed scenario can be built").finish()
+        let ((path, scenario), seed) = runs[index];
+        let case = Case { scenario: scenario.clone(), registry: registry.clone() };
+        if seed == 0 { first_run(path, &case) } else { case.run(seed) }
     });
     let mut records = records.expect("no run panics").into_iter();
     for (path, scenario) in &cases {

@@ -8,10 +8,10 @@ use std::sync::atomic::AtomicBool;
 
 use hadr::campaign::pool::Pool;
 use hadr::engine::time::{SimDuration, SimTime};
-use hadr::runner::Watch;
 use hadr::runner::record::Record;
+use hadr::runner::{Session, Watch};
 
-use crate::cases::scenarios;
+use crate::cases::{first_run, scenarios};
 use crate::runs::Case;
 
 /// All but the numbers of events: those that did not happen have none.
@@ -21,13 +21,17 @@ fn told(record: Record) -> impl PartialEq {
     (history_digest, phases, failovers, exits, census, ended_at)
 }
 
+fn open(case: &Case, seed: u64) -> Session {
+    case.open(seed, Watch { census: true, ..Watch::default() })
+}
+
 /// What a run tells that may rest, and one that carries everything out, must be the same; if not,
 /// who differs.
-fn compare(case: &Case, name: &str, seed: u64) -> Option<String> {
-    let watch = Watch { census: true, ..Watch::default() };
-    let (resting, mut tireless) = (case.open(seed, watch), case.open(seed, watch));
+fn compare(case: &Case, name: &str, resting: Record) -> Option<String> {
+    let seed = resting.seed;
+    let mut tireless = open(case, seed);
     tireless.never_rest();
-    (told(resting.finish()) != told(tireless.finish())).then(|| format!("{name}, seed {seed}"))
+    (told(resting) != told(tireless.finish())).then(|| format!("{name}, seed {seed}"))
 }
 
 fn none_differs(count: usize, compare: impl Fn(usize) -> Option<String> + Sync) {
@@ -39,14 +43,11 @@ fn none_differs(count: usize, compare: impl Fn(usize) -> Option<String> + Sync) 
 
 #[test]
 fn every_case_tells_the_same_history_whether_the_world_rests_or_not() {
-    let folder = format!("{}/scenarios/cases/", env!("CARGO_MANIFEST_DIR"));
-    let cases: Vec<String> = scenarios("cases")
-        .iter()
-        .map(|path| path.with_extension("").to_string_lossy().replace(&folder, ""))
-        .collect();
-    none_differs(cases.len(), |index| {
-        let case = Case::load(&cases[index], &[]).expect("a committed scenario");
-        compare(&case, &cases[index], index as u64)
+    let paths = scenarios("cases");
+    none_differs(paths.len(), |index| {
+        let name = paths[index].to_string_lossy();
+        let case = Case::load(&name, &[]).expect("a committed scenario");
+        compare(&case, &name, first_run(&paths[index], &case))
     });
 }
 
@@ -77,7 +78,7 @@ fn a_blow_at_any_phase_finds_the_cluster_as_if_it_had_not_rested() {
     let cases: Vec<Case> = BLOWS.iter().map(load).collect();
     none_differs(cases.len() * SEEDS, |index| {
         let blow = index / SEEDS;
-        compare(&cases[blow], BLOWS[blow], index as u64)
+        compare(&cases[blow], BLOWS[blow], open(&cases[blow], index as u64).finish())
     });
 }
 
