@@ -8,8 +8,10 @@ use std::collections::BTreeMap;
 
 use super::bill::Bill;
 use super::compare::Comparison;
+use super::lead::{Lead, give_or_take};
 use super::year::{Split, Year, split_brains, years};
 use crate::engine::time::SimDuration;
+use crate::measure::quantile::beyond_max;
 
 /// One design in a mean year: the services that every design has, all together.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,6 +78,8 @@ pub struct Advice {
     pub stays_away: Vec<(String, String)>,
     /// Of the best: the least change of one rate under which another one is.
     pub unless: Option<Unless>,
+    /// Of the best: how far the next one that could be advised is behind.
+    pub lead: Option<Lead>,
 }
 
 /// Rates are assumptions: what the best one's lead rests on.
@@ -105,6 +109,8 @@ pub struct Decision {
     pub advice: Vec<Advice>,
     /// Nobody has said what must hold.
     pub no_objectives: bool,
+    /// Of the cell that has the fewest: what is rarer than they can show rules no design out.
+    pub runs: usize,
 }
 
 /// A design that can be bought.
@@ -113,6 +119,14 @@ pub struct Offer<'a> {
     pub architecture: &'a str,
     /// What it costs.
     pub bill: Bill,
+}
+
+impl Decision {
+    /// The share of a disaster's strikes that may have a split brain though no run had one, with
+    /// 95 % confidence.
+    pub fn unseen(&self) -> f64 {
+        beyond_max(self.runs)
+    }
 }
 
 impl Choice {
@@ -249,18 +263,28 @@ pub fn decide(
             parts.map(|(disaster, _, _)| (year.service.clone(), disaster.clone()))
         });
         let stays_away = stays_away.collect();
-        let rivals = sound().filter(|other| why == Why::Best && !other.is_open);
-        let unless = rivals.flat_map(|other| choice.unless(other)).min_by_key(|one| one.tenths);
-        Some(Advice { why, architecture, mostly, look, stays_away, unless })
+        let rivals = || sound().filter(|other| why == Why::Best && !other.is_open);
+        let unless = rivals().flat_map(|other| choice.unless(other)).min_by_key(|one| one.tenths);
+        let next = rivals().filter(|other| *other != choice).min_by_key(|other| other.missed());
+        let weighed = of(&architecture).into_iter().filter(|year| everywhere(&year));
+        let weighed: Vec<&str> = weighed.map(|year| year.service.as_str()).collect();
+        let lead = next.map(|next| Lead {
+            over: next.architecture.clone(),
+            by: next.missed().1.saturating_sub(choice.missed().1),
+            give_or_take: give_or_take(comparison, [&architecture, &next.architecture], &weighed),
+        });
+        Some(Advice { why, architecture, mostly, look, stays_away, unless, lead })
     });
     let advice = advice.collect();
-    Some(Decision { currency: currency.to_owned(), choices, advice, no_objectives })
+    let runs = comparison.records.iter().map(Vec::len).filter(|runs| 0 < *runs).min()?;
+    Some(Decision { currency: currency.to_owned(), choices, advice, no_objectives, runs })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::campaign::sample;
+    use crate::runner::record::Rto;
 
     #[test]
     fn advice_names_the_best_the_cheapest_that_keeps_its_word_and_the_smallest_step() {
@@ -300,6 +324,10 @@ mod tests {
         assert!(torn.eq([false, false, true]), "{found:?}");
         assert_eq!(advised(Why::Best), Some("qjm-stock"), "{found:?}");
         assert_eq!(advised(Why::SmallestStep), Some("qjm-stock"), "{found:?}");
+        // The only other one that could be advised was not seen to come back.
+        assert!(found.advice.iter().all(|advice| advice.lead.is_none()), "{found:?}");
+        // The rule of three.
+        assert!((0.032..0.034).contains(&found.unseen()), "{found:?}");
         // The second is away for longer than a minute now and then.
         assert_eq!(advised(Why::Cheapest), None, "{found:?}");
         // A split brain counts though nobody says how often it comes.
@@ -311,6 +339,30 @@ mod tests {
             cell.every = None;
         }
         assert!(decide(&comparison, &commands, (&offers, today), "EUR").is_none());
+    }
+
+    #[test]
+    fn a_lead_is_chance_until_the_runs_are_enough() {
+        let lead = |runs| {
+            let mut comparison = sample::comparison(runs);
+            for (cell, records) in comparison.plan.cells.iter_mut().zip(&mut comparison.records) {
+                cell.every = Some(SimDuration::from_secs(31_557_600));
+                for record in records {
+                    let is_steady = cell.architecture == "qjm-stock";
+                    let s = if is_steady { 10 } else { [14, 8][usize::from(record.seed % 2 == 1)] };
+                    let measure = &mut record.services[0].measure;
+                    measure.unavailable = SimDuration::from_secs(s);
+                    measure.rto = Rto::Lasted(measure.unavailable);
+                }
+            }
+            let offers = ["tutorial-sshfence", "qjm-stock"]
+                .map(|architecture| Offer { architecture, bill: Bill::default() });
+            let commands = vec![String::new(); comparison.plan.cells.len()];
+            let mut found = decide(&comparison, &commands, (&offers, None), "EUR").expect("years");
+            let lead = found.advice.remove(0).lead.expect("there are two");
+            (lead.by.as_millis(), lead.may_be_chance())
+        };
+        assert_eq!([1, 4, 100].map(lead), [(8_000, true), (2_000, true), (2_000, false)]);
     }
 
     fn costing(architecture: &str, [cut, fire]: [u64; 2]) -> Choice {

@@ -13,6 +13,7 @@ pub mod expect;
 pub mod finding;
 pub mod fuzz;
 pub mod layout;
+pub mod lead;
 pub mod level;
 pub mod long_horizon;
 pub mod part;

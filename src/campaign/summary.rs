@@ -157,6 +157,8 @@ pub struct ResourceSummary {
     pub services: Vec<String>,
     /// Share of the runs that ended in grade 0, 1, 2, 3.
     pub grades: [Share; 4],
+    /// The longest time of any run in which two held it.
+    pub dual_belief_most: SimDuration,
     /// Seed of the first run that reached the worst grade seen; none: there was no split brain.
     pub shown_by: Option<u64>,
 }
@@ -356,12 +358,14 @@ fn resources(records: &[Record]) -> Vec<ResourceSummary> {
             let mut here = record.split_brain.iter().filter(|one| one.resource == resource);
             here.any(|one| Some(usize::from(one.found.grade())) == worst)
         };
-        let mut known = records.iter().flat_map(|record| &record.split_brain);
-        let services = known.find(|one| one.resource == resource).map(|one| one.services.clone());
+        let all = records.iter().flat_map(|record| &record.split_brain);
+        let own = all.filter(|one| one.resource == resource);
+        let services = own.clone().next().map(|one| one.services.clone());
         ResourceSummary {
             resource: resource.to_owned(),
             services: services.unwrap_or_default(),
             grades: grades.map(share),
+            dual_belief_most: own.map(|one| one.found.dual_belief).max().unwrap_or_default(),
             shown_by: records.iter().find(reached).map(|record| record.seed),
         }
     };

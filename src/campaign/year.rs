@@ -79,6 +79,11 @@ pub(super) const fn span(ns: f64) -> SimDuration {
     SimDuration::from_nanos(ns as u64)
 }
 
+/// How often in a year.
+pub(super) fn a_year(every: SimDuration) -> f64 {
+    float(YEAR.as_nanos()) / float(every.as_nanos().max(1))
+}
+
 /// In order of designs, then services; empty if no disaster says how often it strikes.
 pub fn years(comparison: &Comparison) -> Vec<Year> {
     let cells: Vec<(&Cell, &Vec<Record>)> =
@@ -107,7 +112,7 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             let each: Vec<f64> = spans.iter().map(|span| float(span.as_nanos())).collect();
             strikes.push((every, spans));
             let Mean { value: mean, give_or_take } = Mean::of(&each);
-            let rate = float(YEAR.as_nanos()) / float(every.as_nanos().max(1));
+            let rate = a_year(every);
             away += rate * mean;
             squares += rate * rate * give_or_take * give_or_take;
             if most.0 < rate * mean {
@@ -152,7 +157,6 @@ pub fn split_brains(comparison: &Comparison, architecture: &str) -> (u64, Option
         let torn: Vec<String> = records.iter().filter_map(acted).collect();
         let share = float(torn.len() as u64) / float(records.len().max(1) as u64);
         let split = Split { disaster: cell.disaster.clone(), resource: torn.first()?.clone() };
-        let a_year = |each: SimDuration| float(YEAR.as_nanos()) / float(each.as_nanos().max(1));
         Some((share * cell.every.map_or(0.0, a_year), split))
     });
     let rates: Vec<(f64, Split)> = rates.collect();

@@ -4,9 +4,12 @@
 //! Never here: the sums.
 //! Modelled on: -
 
+use super::compare_table::percent;
 use super::compare_year::told;
 use super::paint::{Ink, Paint};
+use super::run_text::plural;
 use crate::campaign::choice::{Advice, Choice, Decision, Unless, Why};
+use crate::campaign::lead::Lead;
 use crate::campaign::year::Split;
 use crate::engine::time::SimDuration;
 
@@ -55,6 +58,15 @@ fn row(choice: &Choice) -> [String; 10] {
     ]
 }
 
+fn ahead(lead: &Lead, paint: Paint) -> String {
+    let doubt = lead.give_or_take.map_or(String::new(), |doubt| format!(" ± {}", told(doubt)));
+    let text = format!("ahead of {} by {}{doubt} a year", lead.over, told(lead.by));
+    match lead.may_be_chance() {
+        true => paint.with(Ink::Doubt, &format!("{text}: that may be chance, more --runs tell")),
+        false => text,
+    }
+}
+
 /// The table and the advice.
 pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
     let cost = format!("{} a year", decision.currency);
@@ -94,7 +106,7 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         page.push_str(&format!("{text}\n"));
     }
     page.push('\n');
-    for Advice { why, architecture, mostly, look, stays_away, unless } in &decision.advice {
+    for Advice { why, architecture, mostly, look, stays_away, unless, lead } in &decision.advice {
         let because = match why {
             Why::Best => "the least time without service and writes lost",
             Why::Cheapest => "the cheapest that keeps every objective",
@@ -107,6 +119,9 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
             format!("mostly away by {mostly}")
         };
         page.push_str(&format!("  {name}: {because}; {away}\n"));
+        if let Some(lead) = lead {
+            page.push_str(&format!("    {}\n", ahead(lead, paint)));
+        }
         if let Some(Unless { disaster, rarer, tenths, architecture }) = unless {
             let (times, how) = (tenths / 10, if *rarer { "as rare" } else { "as frequent" });
             let rate = format!("were {disaster} {times}.{} times {how}", tenths % 10);
@@ -124,6 +139,14 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
     for (Choice { architecture, .. }, Split { disaster, resource }) in &split {
         let why = format!("never advised, for a split brain of {resource} under {disaster}");
         page.push_str(&format!("  {}\n", paint.with(Ink::Bad, &format!("{architecture}: {why}"))));
+    }
+    if !decision.advice.is_empty() {
+        let (runs, share) = (plural(decision.runs, "run"), percent("", decision.unseen()));
+        let text = format!(
+            "{runs} may miss a split brain that {share} of a disaster's strikes have, and it would \
+             rule a design out"
+        );
+        page.push_str(&format!("  {}\n", paint.with(Ink::Doubt, &text)));
     }
     for Choice { architecture, bill, .. } in &decision.choices {
         let Some(percent) = bill.line_carries_percent else { continue };

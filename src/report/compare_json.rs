@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value, json};
 
-use super::decimal::{ratio, seconds, signed};
+use super::decimal::{maybe, ratio, seconds, signed};
 use super::run_json::hex;
 use crate::campaign::choice::Decision;
 use crate::campaign::compare::Comparison;
@@ -122,6 +122,12 @@ fn decision(decision: &Decision) -> Value {
                 "factor_tenths": unless.tenths,
                 "architecture": unless.architecture,
             })),
+            "lead": one.lead.as_ref().map(|lead| json!({
+                "over": lead.over,
+                "by_s": seconds(lead.by),
+                "give_or_take_s": maybe(lead.give_or_take),
+                "may_be_chance": lead.may_be_chance(),
+            })),
         })
     });
     json!({
@@ -129,6 +135,7 @@ fn decision(decision: &Decision) -> Value {
         "choices": choices.collect::<Vec<_>>(),
         "advice": advice.collect::<Vec<_>>(),
         "no_objectives": decision.no_objectives,
+        "split_brain_unseen_at_most": ratio(decision.unseen()),
     })
 }
 
@@ -143,7 +150,7 @@ fn cell(cell: &CellSummary) -> Value {
             let severity = one.severity().map(|severity| severity.name());
             let resource = json!({
                 "grades": grades, "severity": severity, "shown_by_seed": one.shown_by,
-                "services": one.services,
+                "services": one.services, "dual_belief_max_s": seconds(one.dual_belief_most),
             });
             (one.resource.clone(), resource)
         })

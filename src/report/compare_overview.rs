@@ -150,7 +150,11 @@ pub fn levels(summary: &Summary) -> Option<Overview> {
         Glance { value: value.unwrap_or_else(|| "n/a".into()), lacking, ..Glance::default() }
     };
     let row = |(design, _): &(String, Vec<Glance>)| {
-        (design.clone(), columns.iter().map(|disaster| glance(design, disaster)).collect())
+        let run = |cell: &&CellSummary| cell.architecture == *design && !cell.services.is_empty();
+        let lowest = summary.cells.iter().filter(run).min_by_key(|cell| level(cell));
+        let lowest = lowest.map_or("", |cell| &cell.disaster);
+        let disasters = columns.iter().map(String::as_str).chain([lowest]);
+        (design.clone(), disasters.map(|disaster| glance(design, disaster)).collect())
     };
     Some(Overview {
         title:
@@ -158,7 +162,7 @@ pub fn levels(summary: &Summary) -> Option<Overview> {
                 back, all lost, or not audited"
                 .to_owned(),
         corner: "design",
-        columns: columns.clone(),
+        columns: columns.iter().cloned().chain(["the lowest".to_owned()]).collect(),
         rows: rows.iter().map(row).collect(),
     })
 }
@@ -231,7 +235,7 @@ fn of_service(service: &ServiceSummary) -> [Option<Flag>; 5] {
 fn of_roles(cell: &CellSummary, service: Option<&str>) -> Option<Flag> {
     let (grade, name, share) = worst_grade(cell, service).filter(|(grade, _, _)| *grade != 0)?;
     let ink = if grade == 1 { Ink::Doubt } else { Ink::Bad };
-    flag(name, (share.events, share.of), ink)
+    flag(&name, (share.events, share.of), ink)
 }
 
 #[cfg(test)]

@@ -159,7 +159,7 @@ fn share(events: u64, of: u64, interval: Option<&Share>) -> Entry {
     Entry { value: format!("{events}/{of}"), beneath, ink: (0 < events).then_some(Ink::Bad) }
 }
 
-fn percent(sign: &str, share: f64) -> String {
+pub(super) fn percent(sign: &str, share: f64) -> String {
     format!("{sign}{:.1} %", share * 100.0)
 }
 
@@ -190,19 +190,24 @@ fn rpo(service: &ServiceSummary) -> Entry {
 }
 
 /// The worst grade that was seen of any resource that matters to a service, or at all, and in how
-/// many runs.
+/// many runs. A belief that nobody acted on is as bad as it is long.
 pub(super) fn worst_grade(
     cell: &CellSummary,
     service: Option<&str>,
-) -> Option<(usize, &'static str, Share)> {
+) -> Option<(usize, String, Share)> {
     const GRADES: [&str; 4] = ["none", "dual belief", "stale reads", "divergence"];
     (0..4).rev().find_map(|grade| {
         let matters = |one: &&ResourceSummary| {
             service.is_none_or(|service| one.services.iter().any(|name| name == service))
         };
-        let seen = cell.split_brain.iter().filter(matters).map(|one| one.grades[grade]);
-        let most = seen.max_by_key(|share| share.events)?;
-        (0 < most.events).then_some((grade, GRADES[grade], most))
+        let seen = cell.split_brain.iter().filter(matters);
+        let most = seen.clone().map(|one| one.grades[grade]).max_by_key(|share| share.events)?;
+        let name = match (grade, seen.map(|one| one.dual_belief_most).max()?) {
+            (1, short) if short.as_millis() < 1_000 => format!("{} (< 1 s)", GRADES[1]),
+            (1, long) => format!("{} ({} s)", GRADES[1], brief(long)),
+            (_, _) => GRADES[grade].to_owned(),
+        };
+        (0 < most.events).then_some((grade, name, most))
     })
 }
 
@@ -217,7 +222,7 @@ fn split_brain(cell: &CellSummary, service: &str) -> Entry {
     };
     let beneath =
         if grade == 0 { String::new() } else { format!("{}/{} runs", share.events, share.of) };
-    Entry { value: name.into(), beneath, ink }
+    Entry { value: name, beneath, ink }
 }
 
 fn difference(paired: &Paired) -> Entry {

@@ -278,7 +278,9 @@ fn verdicts(page: &mut String, summary: &Summary, paint: Paint) {
     let sum = |count: fn(&CellSummary) -> u64| summary.cells.iter().map(count).sum::<u64>();
     let (passed, violated) = (sum(|cell| cell.passed), sum(|cell| cell.violated));
     let inconclusive = sum(|cell| cell.inconclusive);
-    let text = format!("{passed} runs passed, {violated} violated, {inconclusive} inconclusive");
+    let why = if inconclusive == 0 { "" } else { " (too little was seen: of what is lost, say)" };
+    let text =
+        format!("{passed} runs passed, {violated} violated, {inconclusive} inconclusive{why}");
     let ink = match (violated, inconclusive) {
         (0, 0) => Ink::Good,
         (0, _) => Ink::Doubt,

@@ -199,7 +199,9 @@ function numbers(cell, name) {
         ? row(
             say('split-brain'),
             say('grade.' + split[1]),
-            `${split[0]} · ${outOf(split[2])}`,
+            [split[0], outOf(split[2]), split[4] && say('two-believe', { span: windowOf(split[4]) })]
+              .filter(Boolean)
+              .join(' · '),
             split[3],
             split[1] > 1,
           )

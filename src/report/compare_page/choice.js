@@ -15,6 +15,11 @@ const otherwise = ({ disaster, rarer, factor_tenths, architecture }) =>
     factor: number(factor_tenths / 10),
     design: called(architecture),
   });
+function ahead({ over, by_s, give_or_take_s: doubt, may_be_chance }) {
+  const by = doubt === null ? span(by_s) : `${span(by_s)} ±\u00a0${span(doubt)}`;
+  const words = { design: called(over), by };
+  return make('p', say(may_be_chance ? 'ahead-by-chance' : 'ahead', words), may_be_chance ? 'doubt' : '');
+}
 const unweighed = ({ service, disaster }) =>
   say('unweighed', { service: named('service.', service), disaster: named('disaster.', disaster) });
 
@@ -22,13 +27,14 @@ const unweighed = ({ service, disaster }) =>
 function advice() {
   const card = name => {
     const reasons = decision.advice.filter(one => one.architecture === name);
-    const [{ mostly, look, stays_away, unless }] = reasons;
+    const [{ mostly, look, stays_away, unless, lead }] = reasons;
     const { cost, away_s, away_at_least } = decision.choices.find(one => one.architecture === name);
     const away = orMore(away_s, away_at_least);
     return make('div', [
       reasons.map(one => make('small', say('why.' + one.why))),
       make('h3', toDesign(name)),
       make('p', say('costs-a-year', { cost: money(cost), away })),
+      lead ? ahead(lead) : null,
       mostly ? make('p', say('mostly', { disaster: named('disaster.', mostly) }), 'faint') : null,
       unless ? make('p', otherwise(unless), 'faint') : null,
       stays_away.map(one => make('p', unweighed(one), 'bad')),
@@ -48,6 +54,9 @@ function advice() {
     make('div', names.map(card), 'cards'),
     ...decision.choices.filter(one => one.line_carries_percent !== null).map(narrow),
     ...decision.choices.filter(one => one.split_brain_mostly).map(unsound),
+    names.length
+      ? make('p', say('split-unseen', { share: percent(decision.split_brain_unseen_at_most) }), 'doubt')
+      : null,
     decision.no_objectives
       ? make('p', [say('no-objectives'), ' ', make('code', example)], 'faint')
       : cheapest
@@ -234,6 +243,12 @@ function levels() {
   const highest = disasters.filter(disaster => reached(disaster).every(cell => cell.level === 6));
   const folded = highest.length > 2 && highest.length < disasters.length ? highest : [];
   const rows = disasters.filter(disaster => !folded.includes(disaster)).map(row);
+  const lowest = design => {
+    const own = disasters.filter(disaster => reached(disaster).includes(cellOf(design, disaster)));
+    const of = disaster => cellOf(design, disaster).level ?? 0;
+    return level(design, own.sort((one, other) => of(one) - of(other))[0]);
+  };
+  rows.push([make('b', say('levels-lowest')), ...designs.map(lowest)]);
   return make('div', [
     labelled([say('disaster'), ...designs.map(called)], rows, 'costs levels'),
     folded.length ? make('p', say('levels-others', { count: folded.length })) : null,

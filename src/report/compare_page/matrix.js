@@ -48,18 +48,22 @@ function flagsOfAll(cell) {
   const { passed, violated, inconclusive } = cell.verdicts;
   const unread = inconclusive <= cell.services[shownOf(cell)]?.rpo_censored; // said beside its RTO
   return [
-    ...splits(cell, state.service).map(([, grade, share]) =>
-      flag(share.events, share.of, say('grade.' + grade), grade > 1 ? 'bad' : 'doubt'),
+    ...splits(cell, state.service).map(([, grade, share, , s]) =>
+      grade > 1
+        ? flag(share.events, share.of, say('grade.' + grade))
+        : flag(share.events, share.of, `${say('grade.1')} (${windowOf(s)})`, 'doubt'),
     ),
     cell.objectives_missed.length ? make('em', say('missed'), 'bad') : null,
     unread ? null : flag(inconclusive, passed + violated + inconclusive, say('inconclusive'), 'doubt'),
   ];
 }
 
-/** The worst split brain of a cell, if there was any: resource, grade, share of runs, seed. */
+const windowOf = s => (s < 1 ? `<\u00a0${span(1)}` : span(s));
+
+/** The worst split brain of a cell, if there was any: resource, grade, share of runs, seed, window. */
 function splits(cell, name) {
-  const found = torn(cell, name).flatMap(([resource, { grades, shown_by_seed }]) =>
-    grades.map((share, grade) => [resource, grade, share, shown_by_seed]),
+  const found = torn(cell, name).flatMap(([resource, { grades, shown_by_seed, dual_belief_max_s }]) =>
+    grades.map((share, grade) => [resource, grade, share, shown_by_seed, dual_belief_max_s]),
   );
   return found
     .filter(([, grade, share]) => grade && share.events)

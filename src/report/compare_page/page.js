@@ -24,9 +24,10 @@ function answer() {
 /** What the choice further down comes to. */
 function advised() {
   if (designs.length < 2) return null;
-  return (decision?.advice ?? []).map(({ why, architecture }) => {
+  return (decision?.advice ?? []).map(({ why, architecture, lead }) => {
     const name = make('a', make('b', called(architecture)), '', { href: '#choice' });
-    const text = make('span', [say('why.' + why), say('colon'), name]);
+    const doubt = lead?.may_be_chance ? make('span', say('by-chance'), 'doubt') : null;
+    const text = make('span', [say('why.' + why), say('colon'), name, doubt]);
     return make('li', [make('i', '', 'is seconds'), text]);
   });
 }

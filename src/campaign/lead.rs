@@ -1,0 +1,93 @@
+//! Lead: how far one design's year is ahead of another's, and whether that may be chance.
+//!
+//! All cells of a comparison have the same seeds, so what is independent is a seed with all its
+//! runs: each seed makes one difference between the two years.
+//!
+//! Here: that difference's 95 % interval, as far as the runs go (not the rates).
+//! Never here: which designs are held against each other (`choice`).
+//! Modelled on: paired replications under common random numbers (Law, Simulation Modeling and
+//! Analysis).
+#![expect(clippy::float_arithmetic, reason = "measure: means of spans")]
+
+use super::compare::Comparison;
+use super::year::{a_year, float, span};
+use crate::engine::time::SimDuration;
+use crate::measure::mean::Mean;
+use crate::runner::record::Record;
+
+/// By how much less users miss in a year.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Lead {
+    /// The design that is next.
+    pub over: String,
+    /// Time without service and writes lost, together.
+    pub by: SimDuration,
+    /// Half of the interval; none: of a single run nobody can say.
+    pub give_or_take: Option<SimDuration>,
+}
+
+impl Lead {
+    /// Whether more runs may turn it round.
+    pub fn may_be_chance(&self) -> bool {
+        self.give_or_take.is_none_or(|doubt| self.by < doubt)
+    }
+}
+
+/// Of the difference between the years of two designs, in these services.
+pub(super) fn give_or_take(
+    comparison: &Comparison,
+    designs: [&str; 2],
+    services: &[&str],
+) -> Option<SimDuration> {
+    let missed = |record: &Record| {
+        let weighed = record.services.iter().filter(|one| services.contains(&one.name.as_str()));
+        let each = weighed.map(|one| {
+            let lost = one.measure.loss.and_then(|loss| loss.rpo).unwrap_or_default();
+            float((one.measure.unavailable + lost).as_nanos())
+        });
+        each.sum::<f64>()
+    };
+    // What each seed adds to the difference, beyond the mean. Cells may have ended early.
+    let mut beyond: Vec<f64> = Vec::new();
+    for (cell, records) in comparison.plan.cells.iter().zip(&comparison.records) {
+        let side = designs.iter().position(|design| *design == cell.architecture);
+        let Some((side, every)) = side.zip(cell.every) else { continue };
+        let each: Vec<f64> = records.iter().map(missed).collect();
+        let mean = Mean::of(&each).value;
+        let weight = [1.0, -1.0][side] * a_year(every) / float(each.len() as u64);
+        beyond.resize(beyond.len().max(each.len()), 0.0);
+        beyond.iter_mut().zip(each).for_each(|(sum, one)| *sum += weight * (one - mean));
+    }
+    let seeds = beyond.len() as u64;
+    (1 < seeds).then(|| span(float(seeds) * Mean::of(&beyond).give_or_take))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::campaign::sample;
+    use crate::campaign::year::YEAR;
+
+    /// Of two designs under two disasters, each twice a year; seconds away by seed.
+    fn doubt_ms(first: &[u64], second: &[u64]) -> Option<u64> {
+        let mut comparison = sample::comparison(first.len() as u64);
+        for (cell, records) in comparison.plan.cells.iter_mut().zip(&mut comparison.records) {
+            cell.every = Some(YEAR.scaled(1, 2));
+            let away = if cell.architecture == "qjm-stock" { first } else { second };
+            for (record, s) in records.iter_mut().zip(away) {
+                record.services[0].measure.unavailable = SimDuration::from_secs(*s);
+            }
+        }
+        let service = comparison.records[0][0].services[0].name.as_str();
+        let doubt = give_or_take(&comparison, ["qjm-stock", "tutorial-sshfence"], &[service]);
+        doubt.map(|doubt| (doubt.as_nanos() + 500_000) / 1_000_000)
+    }
+
+    #[test]
+    fn the_interval_is_students_of_the_differences_of_each_seed() {
+        // Four strikes a year: years differ by 0, 0, 0 and 16 s; 3.182 times 8 s by the root of 4.
+        assert_eq!(doubt_ms(&[5, 5, 5, 5], &[5, 5, 5, 9]), Some(12_728));
+        assert_eq!(doubt_ms(&[1, 900, 7], &[4, 903, 10]), Some(0), "both have the same weather");
+        assert_eq!(doubt_ms(&[1], &[900]), None);
+    }
+}
