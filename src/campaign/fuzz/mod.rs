@@ -77,6 +77,8 @@ pub struct Aborted {
     pub seed: u64,
     /// Its faults, but for the last act.
     pub plan: Vec<Fault>,
+    /// It was the same once more, without the bugs that are planted.
+    pub is_unplanted: bool,
     /// What it said, and who is to blame.
     pub panicked: Panicked,
 }
@@ -260,13 +262,14 @@ impl Search<'_> {
         })?;
         let run = |future: &Vec<Fault>| {
             let plan: Vec<Fault> = branch.plan.iter().chain(future).cloned().collect();
-            let (judged, is_excused) = caught(seed, &plan, || {
+            let judged = caught(seed, &plan, || {
                 let mut run = trunk.clone();
                 run.add_faults(future);
-                let judged = run.judge();
-                let is_excused = !judged.violations.is_empty() && self.breaks_honest(seed, &plan);
-                (judged, is_excused)
+                run.judge()
             })?;
+            let is_excused = !judged.violations.is_empty()
+                && caught(seed, &plan, || self.breaks_honest(seed, &plan))
+                    .map_err(|aborted| Aborted { is_unplanted: true, ..aborted })?;
             Ok(Tried { seed, plan, zero, judged, is_excused })
         };
         branch.futures.iter().map(run).collect()
@@ -333,6 +336,7 @@ fn caught<T>(seed: u64, plan: &[Fault], run: impl FnOnce() -> T) -> Result<T, Ab
     catch_unwind(AssertUnwindSafe(run)).map_err(|cause| Aborted {
         seed,
         plan: plan.to_vec(),
+        is_unplanted: false,
         panicked: Panicked::of(0, cause.as_ref()),
     })
 }

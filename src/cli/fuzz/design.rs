@@ -23,6 +23,7 @@ use crate::scenario::{Scenario, Vocabulary};
 use crate::systems::Registry;
 
 /// A scenario to be searched.
+#[derive(Clone)]
 pub(super) struct Design {
     pub(super) file: String,
     pub(super) set: SetArgs,

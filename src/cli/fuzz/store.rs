@@ -83,10 +83,12 @@ impl Design {
 
     /// Writes the plan of a run that panicked, as it is: each trial of a smaller would complain.
     pub(super) fn store_aborted(&self, aborted: &Aborted) -> Failure {
-        let Aborted { seed, plan, panicked } = aborted;
+        let Aborted { seed, plan, is_unplanted, panicked } = aborted;
+        let plants = if *is_unplanted { Vec::new() } else { self.plants.clone() };
+        let design = Design { plants, ..self.clone() };
         let case = Case { sets: Vec::new(), plan: plan.clone() };
         let told = [panicked.message.as_str(), "a run"];
-        let reproduce = match self.write(&case, &self.finding(RUNS_TO_ITS_END, *seed), told) {
+        let reproduce = match design.write(&case, &self.finding(RUNS_TO_ITS_END, *seed), told) {
             Ok(path) => quoted(&["hadr".into(), "replay".into(), path.display().to_string()]),
             Err(_) => self.reproduce.clone(), // the panic is the news, not the folder
         };
