@@ -78,7 +78,7 @@ pub struct Advice {
     pub stays_away: Vec<(String, String)>,
     /// Of the best: the least change of one rate under which another one is.
     pub unless: Option<Unless>,
-    /// Of the best: how far the next one that could be advised is behind.
+    /// Of the best: the least lead that may be chance, or else the least.
     pub lead: Option<Lead>,
 }
 
@@ -265,14 +265,14 @@ pub fn decide(
         let stays_away = stays_away.collect();
         let rivals = || sound().filter(|other| why == Why::Best && !other.is_open);
         let unless = rivals().flat_map(|other| choice.unless(other)).min_by_key(|one| one.tenths);
-        let next = rivals().filter(|other| *other != choice).min_by_key(|other| other.missed());
         let weighed = of(&architecture).into_iter().filter(|year| everywhere(&year));
         let weighed: Vec<&str> = weighed.map(|year| year.service.as_str()).collect();
-        let lead = next.map(|next| Lead {
+        let leads = rivals().filter(|other| *other != choice).map(|next| Lead {
             over: next.architecture.clone(),
             by: next.missed().1.saturating_sub(choice.missed().1),
             give_or_take: give_or_take(comparison, [&architecture, &next.architecture], &weighed),
         });
+        let lead = leads.min_by_key(|lead| (!lead.may_be_chance(), lead.by));
         Some(Advice { why, architecture, mostly, look, stays_away, unless, lead })
     });
     let advice = advice.collect();

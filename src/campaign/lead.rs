@@ -18,7 +18,7 @@ use crate::runner::record::Record;
 /// By how much less users miss in a year.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lead {
-    /// The design that is next.
+    /// The other design.
     pub over: String,
     /// Time without service and writes lost, together.
     pub by: SimDuration,
@@ -27,9 +27,9 @@ pub struct Lead {
 }
 
 impl Lead {
-    /// Whether more runs may turn it round.
+    /// Whether the runs do not tell the two apart.
     pub fn may_be_chance(&self) -> bool {
-        self.give_or_take.is_none_or(|doubt| self.by < doubt)
+        self.give_or_take.is_none_or(|doubt| self.by <= doubt)
     }
 }
 

@@ -6,6 +6,7 @@
 
 use super::compare_table::percent;
 use super::compare_year::told;
+use super::decimal::brief;
 use super::paint::{Ink, Paint};
 use super::run_text::plural;
 use crate::campaign::choice::{Advice, Choice, Decision, Unless, Why};
@@ -59,6 +60,10 @@ fn row(choice: &Choice) -> [String; 10] {
 }
 
 fn ahead(lead: &Lead, paint: Paint) -> String {
+    let told = |span: SimDuration| match span.as_millis() {
+        0..10_000 => format!("{} s", brief(span)),
+        10_000.. => told(span),
+    };
     let doubt = lead.give_or_take.map_or(String::new(), |doubt| format!(" ± {}", told(doubt)));
     let text = format!("ahead of {} by {}{doubt} a year", lead.over, told(lead.by));
     match lead.may_be_chance() {

@@ -6,7 +6,7 @@
 //! Never here: alignment, markup, intervals (the tables that follow have them).
 //! Modelled on: the first slide of a design review.
 
-use super::compare_table::{rto_text, worst_grade};
+use super::compare_table::{Seen, rto_text, worst_grade};
 use super::paint::Ink;
 use crate::campaign::level::level;
 use crate::campaign::summary::{CellSummary, Rto, ServiceSummary, Summary};
@@ -97,7 +97,7 @@ pub fn overviews(summary: &Summary) -> Vec<Overview> {
         let here =
             |cell: &&CellSummary| (&*cell.architecture, &*cell.disaster) == (design, disaster);
         let cell = summary.cells.iter().find(here);
-        cell.map_or_else(Glance::default, |cell| glance(cell, service, flags))
+        cell.map_or_else(Glance::default, |cell| glance(cell, service, flags_and_window))
     };
     let owned = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     if let (&[design], [_, _, ..]) = (&designs[..], &services[..]) {
@@ -107,7 +107,8 @@ pub fn overviews(summary: &Summary) -> Vec<Overview> {
             };
             let mut cells: Vec<Glance> =
                 services.iter().map(|service| glance(cell, service, told)).collect();
-            let roles = of_roles(cell, None).map_or("none".to_owned(), |flag| flag.text);
+            let roles = worst_grade(cell, None).and_then(|seen| of_roles(&seen, &seen.title()));
+            let roles = roles.map_or("none".to_owned(), |flag| flag.text);
             cells.push(Glance { value: roles, ..Glance::default() });
             (cell.disaster.clone(), cells)
         };
@@ -210,10 +211,19 @@ fn glance(
 /// What has to be said beside an RTO.
 pub fn flags(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
     let [never, fitful, partial, lost, half] = of_service(service);
-    [never, fitful, partial, of_roles(cell, Some(&service.name)), lost, half]
-        .into_iter()
-        .flatten()
-        .collect()
+    let roles = worst_grade(cell, Some(&service.name)).and_then(|seen| of_roles(&seen, seen.name));
+    [never, fitful, partial, roles, lost, half].into_iter().flatten().collect()
+}
+
+/// The same, and beneath a dual belief its window: a table has more lines than width to spare.
+fn flags_and_window(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
+    let mut flags = flags(cell, service);
+    if let Some(Seen { name, window: Some(window), .. }) = worst_grade(cell, Some(&service.name))
+        && let Some(at) = flags.iter().position(|flag| flag.text.starts_with(name))
+    {
+        flags.insert(at + 1, Flag { text: format!("for {window}"), ink: Ink::Doubt });
+    }
+    flags
 }
 
 fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
@@ -232,10 +242,9 @@ fn of_service(service: &ServiceSummary) -> [Option<Flag>; 5] {
 }
 
 /// Two that held themselves for the only one.
-fn of_roles(cell: &CellSummary, service: Option<&str>) -> Option<Flag> {
-    let (grade, name, share) = worst_grade(cell, service).filter(|(grade, _, _)| *grade != 0)?;
-    let ink = if grade == 1 { Ink::Doubt } else { Ink::Bad };
-    flag(&name, (share.events, share.of), ink)
+fn of_roles(seen: &Seen, name: &str) -> Option<Flag> {
+    let ink = if seen.grade == 1 { Ink::Doubt } else { Ink::Bad };
+    flag(name, (seen.share.events, seen.share.of), ink).filter(|_| seen.grade != 0)
 }
 
 #[cfg(test)]
@@ -243,6 +252,22 @@ mod tests {
     use super::*;
     use crate::campaign::sample;
     use crate::campaign::summary::summarize;
+
+    #[test]
+    fn a_belief_that_nobody_acted_on_is_told_with_its_longest_window() {
+        let mut comparison = sample::comparison(2);
+        let mut told = |ms: [u64; 2]| {
+            for (record, ms) in comparison.records[2].iter_mut().zip(ms) {
+                let found = &mut record.split_brain[0].found;
+                (found.first[1], found.first[2]) = (None, None);
+                found.dual_belief = SimDuration::from_millis(ms);
+            }
+            let cell = summarize(&comparison).cells.remove(2);
+            worst_grade(&cell, None).map(|seen| seen.title())
+        };
+        assert_eq!(told([3, 999]).as_deref(), Some("dual belief (< 1 s)"));
+        assert_eq!(told([600_000, 3]).as_deref(), Some("dual belief (600 s)"));
+    }
 
     #[test]
     fn a_cell_says_what_its_rto_does_not() {

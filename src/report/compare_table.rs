@@ -189,30 +189,44 @@ fn rpo(service: &ServiceSummary) -> Entry {
     }
 }
 
-/// The worst grade that was seen of any resource that matters to a service, or at all, and in how
-/// many runs. A belief that nobody acted on is as bad as it is long.
-pub(super) fn worst_grade(
-    cell: &CellSummary,
-    service: Option<&str>,
-) -> Option<(usize, String, Share)> {
+/// A grade of split brain that was seen.
+pub(super) struct Seen {
+    pub(super) grade: usize,
+    pub(super) name: &'static str,
+    /// In how many runs.
+    pub(super) share: Share,
+    /// The longest, of a belief that nobody acted on: that is as bad as it is long.
+    pub(super) window: Option<String>,
+}
+
+impl Seen {
+    /// Name and window, where there is room for both in a line.
+    pub(super) fn title(&self) -> String {
+        let name = self.name;
+        self.window.as_ref().map_or(name.to_owned(), |window| format!("{name} ({window})"))
+    }
+}
+
+/// The worst of any resource that matters to a service, or at all.
+pub(super) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<Seen> {
     const GRADES: [&str; 4] = ["none", "dual belief", "stale reads", "divergence"];
     (0..4).rev().find_map(|grade| {
         let matters = |one: &&ResourceSummary| {
             service.is_none_or(|service| one.services.iter().any(|name| name == service))
         };
         let seen = cell.split_brain.iter().filter(matters);
-        let most = seen.clone().map(|one| one.grades[grade]).max_by_key(|share| share.events)?;
-        let name = match (grade, seen.map(|one| one.dual_belief_most).max()?) {
-            (1, short) if short.as_millis() < 1_000 => format!("{} (< 1 s)", GRADES[1]),
-            (1, long) => format!("{} ({} s)", GRADES[1], brief(long)),
-            (_, _) => GRADES[grade].to_owned(),
-        };
-        (0 < most.events).then_some((grade, name, most))
+        let share = seen.clone().map(|one| one.grades[grade]).max_by_key(|share| share.events)?;
+        let longest = seen.map(|one| one.dual_belief_most).max()?;
+        let window = (grade == 1).then(|| match longest.as_millis() {
+            0..1_000 => "< 1 s".to_owned(),
+            1_000.. => format!("{} s", brief(longest)),
+        });
+        (0 < share.events).then_some(Seen { grade, name: GRADES[grade], share, window })
     })
 }
 
 fn split_brain(cell: &CellSummary, service: &str) -> Entry {
-    let Some((grade, name, share)) = worst_grade(cell, Some(service)) else {
+    let Some(seen @ Seen { grade, share, .. }) = worst_grade(cell, Some(service)) else {
         return plain(NOTHING);
     };
     let ink = match grade {
@@ -222,7 +236,7 @@ fn split_brain(cell: &CellSummary, service: &str) -> Entry {
     };
     let beneath =
         if grade == 0 { String::new() } else { format!("{}/{} runs", share.events, share.of) };
-    Entry { value: name, beneath, ink }
+    Entry { value: seen.title(), beneath, ink }
 }
 
 fn difference(paired: &Paired) -> Entry {

@@ -62,8 +62,9 @@ const windowOf = s => (s < 1 ? `<\u00a0${span(1)}` : span(s));
 
 /** The worst split brain of a cell, if there was any: resource, grade, share of runs, seed, window. */
 function splits(cell, name) {
-  const found = torn(cell, name).flatMap(([resource, { grades, shown_by_seed, dual_belief_max_s }]) =>
-    grades.map((share, grade) => [resource, grade, share, shown_by_seed, dual_belief_max_s]),
+  const longest = Math.max(...torn(cell, name).map(([, one]) => one.dual_belief_max_s));
+  const found = torn(cell, name).flatMap(([resource, { grades, shown_by_seed }]) =>
+    grades.map((share, grade) => [resource, grade, share, shown_by_seed, longest]),
   );
   return found
     .filter(([, grade, share]) => grade && share.events)
