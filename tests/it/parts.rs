@@ -93,6 +93,20 @@ fn a_search_with_and_without_a_finding() {
     }
 }
 
+/// Whoever has one part of many, and a finding in it, need not wait for the others.
+#[test]
+fn a_part_stores_what_it_finds() {
+    let out = Folder::new();
+    let search = "fuzz scenarios/fuzz/hdfs-ha-busy.toml --plant HDFS-3891 --leg 16 --runs 96";
+    let part = format!("{search} --shard 6/6 --out {}", out.path("part").display());
+    let (_, said, status) = outcome(&part.split(' ').collect::<Vec<_>>());
+    assert_eq!(status, 0, "{said}");
+    let (claim, file) = said.trim().split_once("\n  hadr replay ").expect(&said);
+    assert!(claim.starts_with("role/standby-outlives: "), "{said}");
+    let (judged, ..) = outcome(&["replay", file]);
+    assert!(judged.contains("role/standby-outlives breaks; same run"), "{judged}");
+}
+
 #[test]
 fn every_pair_of_faults() {
     let alone = "scenarios/fuzz/zookeeper-quiet.toml --set topology.roles.zookeeper=1";

@@ -26,6 +26,7 @@ use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, lines};
 use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Found, Searched};
+use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
 use crate::faults::Kind;
@@ -39,7 +40,8 @@ use crate::systems::Registry;
 /// Faults are drawn, runs that went where no run had been are gone on from, and what breaks a
 /// property is made as small as it can be. Each finding becomes a scenario file that `hadr replay`
 /// judges again: keep it beside your tests, as many folders deep as it was written. Runs are
-/// watched for 25 minutes at least, so that what never comes back is seen.
+/// watched for 25 minutes at least, so that what never comes back is seen. The plan of a run that
+/// panics is written likewise, as it is.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]
@@ -184,12 +186,37 @@ impl FuzzArgs {
             out: (&self.out, &self.output.style),
         };
         // A whole search runs no leg ahead: it may end with any.
-        let legs = self.parts.gather(&campaign, || {
-            let own = self.parts.shard.into_iter().flat_map(|part| part.numbers(how.legs()));
-            let legs = own.map(|nth| Ok(Leg::of(&design.leg(nth, how, pool)?)));
-            legs.take_while(|_| !pool.stop.load(Ordering::Relaxed)).collect()
-        })?;
+        let own = || self.parts.shard.map_or(Ok(Vec::new()), |part| self.part(part, design, pool));
+        let legs = self.parts.gather(&campaign, own)?;
         legs.map(|legs| design.search_knowing(&legs, how, pool)).transpose()
+    }
+
+    /// The legs of a part. What they find is stored at once: the other parts may never come.
+    fn part(&self, part: Part, design: &Design, pool: &Pool<'_>) -> Result<Vec<Leg>, Failure> {
+        let reproduce = format!("{} --shard {}/{}", design.reproduce, part.nth + 1, part.of);
+        let design = Design { reproduce, ..design.clone() };
+        let (mut legs, mut searched) = (Vec::new(), Searched::default());
+        for nth in part.numbers(self.manner().legs()) {
+            let leg = design.leg(nth, self.manner(), pool)?;
+            let (counts, known) = (Leg::of(&leg), searched.found.len());
+            searched.add(&counts, leg.found);
+            for found in &searched.found[known..] {
+                let (path, broken) = (self.store(&design, found)?.path, &found.violation);
+                let replay = quoted(&["hadr".into(), "replay".into(), path.display().to_string()]);
+                complain(&format!("{}: {}\n  {replay}", broken.property, broken.claim));
+            }
+            if pool.stop.load(Ordering::Relaxed) {
+                break;
+            }
+            legs.push(counts);
+        }
+        Ok(legs)
+    }
+
+    /// What was found is stored whoever stopped the search.
+    fn store(&self, design: &Design, found: &Found) -> Result<Stored, Failure> {
+        let never = AtomicBool::new(false);
+        design.store(found, &Pool { jobs: self.jobs, progress: &|_| {}, stop: &never })
     }
 
     fn manner(&self) -> Manner {
@@ -228,12 +255,8 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         return Ok(());
     }
     let Some(searched) = args.search(&design, &pool)? else { return Ok(()) };
-    let never = AtomicBool::new(false); // what was found is stored whoever stopped the search
-    let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &never };
-    let mut stored = Vec::new();
-    for found in &searched.found {
-        stored.push(design.store(found, &pool)?);
-    }
+    let stored = searched.found.iter().map(|found| args.store(&design, found));
+    let stored = stored.collect::<Result<Vec<_>, _>>()?;
     match args.output.format {
         Format::Text => {
             let paint = args.output.paint();
