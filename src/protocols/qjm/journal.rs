@@ -465,7 +465,10 @@ impl<E: Clone> Journal<E> {
         for file in self.segments.iter().filter(|file| in_progress_ok && file.in_progress) {
             out.ask(Ask::Scan { edits: file.edits });
         }
-        let segments = self.segments.manifest(since, in_progress_ok, self.highest)?;
+        let supersedes = in_progress_ok && self.settings.rules.later_file_supersedes;
+        let in_force = supersedes.then(|| self.segments.in_force_from(since));
+        let files = in_force.as_ref().unwrap_or(&self.segments);
+        let segments = files.manifest(since, in_progress_ok, self.highest)?;
         Ok(Manifest { segments, committed: self.committed })
     }
 

@@ -70,6 +70,8 @@ pub struct JournalRules {
     pub syncs_at_start: bool,
     /// Whether a journal that lagged syncs a segment before its name says that it is whole.
     pub finalize_syncs: bool,
+    /// Whether a file that was left open counts no further than to where a later one begins.
+    pub later_file_supersedes: bool,
 }
 
 impl JournalRules {
@@ -88,11 +90,12 @@ impl JournalRules {
         empty_is_none: true,
         format_forgets: true,
         admits_lag: true,
-        serves_durable_only: false, // HDFS-17710
-        purge_spares_edits: false,  // `FileJournalManager#isStaleInProgressLog`
-        whole_counts_alone: false,  // `FileJournalManager#getLogFile`
-        syncs_at_start: false,      // `Journal#acceptRecovery`: "already have up-to-date logs"
-        finalize_syncs: false,      // `EditLogFileOutputStream#close`
+        serves_durable_only: false,   // HDFS-17710
+        purge_spares_edits: false,    // `FileJournalManager#isStaleInProgressLog`
+        whole_counts_alone: false,    // `FileJournalManager#getLogFile`
+        syncs_at_start: false,        // `Journal#acceptRecovery`: "already have up-to-date logs"
+        finalize_syncs: false,        // `EditLogFileOutputStream#close`
+        later_file_supersedes: false, // `FileJournalManager#getRemoteEditLogs`
     };
 
     /// Without what 3.4.1 is known to do wrong (docs/FINDINGS.md).
@@ -103,6 +106,7 @@ impl JournalRules {
             whole_counts_alone: true,
             syncs_at_start: true,
             finalize_syncs: true,
+            later_file_supersedes: true,
             ..self
         }
     }

@@ -143,8 +143,16 @@ impl Segments {
         })
     }
 
+    /// Without the files that a later one has taken over from by the edit `since`.
+    pub fn in_force_from(&self, since: TxId) -> Segments {
+        let first = self.files.range(..=since).next_back().map_or(since, |(start, _)| *start);
+        let files = self.files.range(first..).map(|(start, files)| (*start, *files));
+        Segments { files: files.collect() }
+    }
+
     /// `getRemoteEditLogs`, with the first file in progress moved to the end and ended at
-    /// `highest`, as getEditLogManifest does.
+    /// `highest`, as getEditLogManifest does. None in progress is scanned beyond `highest`, but for
+    /// its first edit (`lastReadableTxId`).
     ///
     /// # Errors
     /// Two overlap: files that were left open lie beside newer ones until a purge.
@@ -158,6 +166,7 @@ impl Segments {
         let mut listed = Vec::new();
         for file in self.iter() {
             let end = file.last().unwrap_or(TxId(file.start.0.saturating_sub(1)));
+            let end = if file.in_progress { end.min(highest.max(file.start)) } else { end };
             let wanted = since <= file.start || since <= end;
             if !wanted || (file.in_progress && !in_progress_ok) {
                 continue;

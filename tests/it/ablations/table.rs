@@ -400,6 +400,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "overlapping_segments_are_not_listed",
     },
     Ablation {
+        of: "journalnode: edits that a recovery dropped elsewhere",
+        dropped: "they are listed after a restart too",
+        file: "src/protocols/qjm/segments.rs",
+        at: "if file.in_progress { «end.min(highest.max(file.start))» }",
+        instead: "end",
+        test: "edits_that_a_recovery_dropped_are_listed_until_a_restart_unless_that_is_mended",
+    },
+    Ablation {
         of: "namenode: edit log",
         dropped: "the queue of edits has no limit",
         file: "src/protocols/namenode/edit_log.rs",

@@ -89,6 +89,25 @@ fn overlapping_segments_are_not_listed() {
     assert_eq!(stage.manifest(1, true).segments.len(), 2);
 }
 
+/// As docs/findings/LeftOverEdits.java saw of real JournalNodes.
+#[test]
+fn edits_that_a_recovery_dropped_are_listed_until_a_restart_unless_that_is_mended() {
+    let listed_by = |rules: JournalRules| {
+        let mut stage = Stage::writing(1, 6); // a writer of epoch 2 has gone on at 4, elsewhere
+        stage.journal.settings.rules = rules;
+        stage.download = Some(1);
+        stage.new_epoch(3).unwrap();
+        stage.accept(3, 4, 4).unwrap();
+        stage.finalize(3, 4, 4).unwrap();
+        (stage.manifest(5, true).segments, stage.journal.segments().iter().collect())
+    };
+    assert_eq!(listed_by(JournalRules::HONEST.mended()).0, []);
+    let (listed, segments) = listed_by(JournalRules::HONEST);
+    assert_eq!(listed, [in_progress(1, 6)]);
+    let stored = Stored { namespace: Some(NAMESPACE), segments, ..Stored::default() };
+    assert_eq!(Stage::found(stored).manifest(5, true).segments, []);
+}
+
 /// docs/FINDINGS.md: the syncer fetches a segment of which half is there.
 #[test]
 fn two_files_at_one_start_stop_every_look_up_until_the_purge() {
