@@ -330,7 +330,10 @@ impl Held {
             let edits: Arc<[Edit]> =
                 edits.map_or(Arc::from([]), |log| log.iter().copied().collect());
             ctx.rename(synced, self.files.finalized(start, segment.edits()));
-            self.note_durable(&[Unsynced { edits, term: self.journal.promised() }], ctx);
+            // It is no writer's, and must not make a batch look late that was taken in its time.
+            let waiting = self.writeback.iter().chain(&self.unsynced).next();
+            let term = waiting.map_or(self.journal.promised(), |batch| batch.term);
+            self.note_durable(&[Unsynced { edits, term }], ctx);
         } else {
             ctx.remove(synced);
         }
