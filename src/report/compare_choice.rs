@@ -64,6 +64,9 @@ fn ahead(lead: &Lead, paint: Paint) -> String {
         0..10_000 => format!("{} s", brief(span)),
         10_000.. => told(span),
     };
+    if lead.by.is_zero() {
+        return paint.with(Ink::Doubt, &format!("level with {} in these runs", lead.over));
+    }
     let doubt = lead.give_or_take.map_or(String::new(), |doubt| format!(" ± {}", told(doubt)));
     let text = format!("ahead of {} by {}{doubt} a year", lead.over, told(lead.by));
     match lead.may_be_chance() {

@@ -16,6 +16,7 @@ const otherwise = ({ disaster, rarer, factor_tenths, architecture }) =>
     design: called(architecture),
   });
 function ahead({ over, by_s, give_or_take_s: doubt, may_be_chance }) {
+  if (by_s === 0) return make('p', say('level-with', { design: called(over) }), 'doubt');
   const by = doubt === null ? span(by_s) : `${span(by_s)} ±\u00a0${span(doubt)}`;
   const words = { design: called(over), by };
   return make('p', say(may_be_chance ? 'ahead-by-chance' : 'ahead', words), may_be_chance ? 'doubt' : '');
