@@ -108,6 +108,19 @@ fn a_part_stores_what_it_finds() {
 }
 
 #[test]
+fn a_score_goes_on_from_what_these_models_have_found_and_no_others() {
+    let folder = Folder::new();
+    let score = "fuzz scenarios/fuzz/hdfs-ha-formatted.toml --score HDFS-3884 --roots 1 --runs 32";
+    let score = format!("{score} --out {}", folder.path("").display());
+    let score = || outcome(&score.split(' ').collect::<Vec<_>>());
+    let (table, searched, _) = score();
+    assert!(table.contains("1 of 1") && searched.contains("under root 0"), "{table}{searched}");
+    assert_eq!(score(), (table.clone(), String::new(), 0));
+    folder.file("plants.json", &folder.read("plants.json").replace(",hdfs", ",hdfs0"));
+    assert_eq!(score(), (table, searched, 0));
+}
+
+#[test]
 fn every_pair_of_faults() {
     let alone = "scenarios/fuzz/zookeeper-quiet.toml --set topology.roles.zookeeper=1";
     let runs = ["single", "pairs"].map(|depth| {

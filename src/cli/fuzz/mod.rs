@@ -95,7 +95,7 @@ pub(super) struct FuzzArgs {
     keep_going: bool,
 
     /// Plant each historic bug in turn whose name begins so, and tell how soon it is found:
-    /// `--score HDFS,HADOOP`. What was searched before is not searched again
+    /// `--score HDFS,HADOOP`. What was searched before, with these models, is not searched again
     #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = "Search")]
     score: Vec<String>,
 

@@ -11,7 +11,7 @@ use std::sync::atomic::Ordering;
 use serde_json::{Value, json};
 
 use super::super::common::{complain, write_file};
-use super::super::{Failure, files::Disk};
+use super::super::{Failure, compare::models, files::Disk};
 use super::design::{Design, Manner};
 use crate::campaign::finding::Workbench;
 use crate::campaign::pool::Pool;
@@ -35,13 +35,16 @@ pub(super) fn score(
     }
     let file = design.folder.join("plants.json");
     let mut known = read(&file);
+    // What other models have found says nothing of these.
+    let models: Vec<_> = models(&registry).into_iter().map(|(name, at)| name + &at).collect();
+    let models = models.join(",");
     let mut hunts: BTreeMap<&str, Vec<Hunt>> = BTreeMap::new();
     let is_asked = |grade: &str| grades.is_empty() || grades.iter().any(|asked| asked == grade);
     for plant in plants.into_iter().filter(|plant| is_asked(plant.difficulty.name())) {
         design.plants = vec![plant.name.to_string()];
         let hash = design.calm(&[])?.hash;
         for root in (0..roots).map(|nth| how.root.wrapping_add(nth)) {
-            let key = format!("{} {root} {} {hash:016x}", plant.name, how.runs);
+            let key = format!("{} {root} {} {hash:016x} {models}", plant.name, how.runs);
             if !known.contains_key(&key) {
                 let hunt = hunt(design, Manner { root, ..how }, pool)?;
                 if pool.stop.load(Ordering::Relaxed) {
