@@ -27,11 +27,11 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
 
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cargo/registry
@@ -43,8 +43,8 @@ jobs:
       - name: Install
         run: |
           if [ -z "$HADR_GIT" ] && command -v hadr; then exit 0; fi   # cargo knows a newer revision
-          if [ -n "$HADR_GIT" ]; then from="--git $HADR_GIT"; else from="--path ."; fi
-          cargo install --locked $from
+          if [ -n "$HADR_GIT" ]; then from=(--git "$HADR_GIT"); else from=(--path .); fi
+          cargo install --locked "${from[@]}"
 
       - name: What was found before stays mended
         run: |
@@ -66,12 +66,12 @@ jobs:
           hadr compare "$DESIGN" "$DISASTER" \
             --baseline "before/$DESIGN" --fail-if-worse rto_p95,rpo --runs 200 --out comparison
 
-      - uses: github/codeql-action/upload-sarif@v3
+      - uses: github/codeql-action/upload-sarif@v4
         if: always() && hashFiles('hadr.sarif') != ''
         with:
           sarif_file: hadr.sarif
 
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: failover

@@ -17,7 +17,8 @@ failover:
     CARGO_HOME: $CI_PROJECT_DIR/.cargo
   cache:
     key: hadr
-    paths: [.cargo/registry, .cargo/bin]
+    # Without its two records cargo takes the cached program for somebody else's, and fails.
+    paths: [.cargo/registry, .cargo/bin, .cargo/.crates.toml, .cargo/.crates2.json]
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_PIPELINE_SOURCE == "schedule"
