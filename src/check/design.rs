@@ -138,10 +138,29 @@ impl<'a> Design<'a> {
         self.scenario.reads(process, key, self.words)
     }
 
+    /// What the failover controller of a NameNode reads under a key; without one, the NameNode.
+    pub fn controller_reads(&self, namenode: &Placed, key: &str) -> Reads {
+        let is_its = |zkfc: &&Placed| (zkfc.host, &zkfc.group) == (namenode.host, &namenode.group);
+        let reader = self.of_role("zkfc").find(is_its).unwrap_or(namenode);
+        self.scenario.reads_for((reader, namenode), key, self.words)
+    }
+
+    /// What is set for all, and for each role or process that has words of its own for that key.
+    pub(super) fn for_everybody(&self, set: &str) -> Vec<String> {
+        let of_key = set.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
+        let of_key = of_key.and_then(|(_section, rest)| rest.split_once('='));
+        let own = self.scenario.settings.overrides.iter().filter_map(|(name, written)| {
+            let (key, value) = of_key.filter(|(key, _)| written.keys.contains_key(*key))?;
+            Some(format!("override.{name}.{key}={value}"))
+        });
+        [set.to_string()].into_iter().chain(own).collect()
+    }
+
     /// Where what a process reads was written.
     pub fn written(&self, reads: &Reads) -> Option<&'a Said> {
-        let mut said = self.said.iter().filter(|said| said.counts && !reads.stock);
-        said.find(|said| said.key == reads.name)
+        let said = self.said.iter().filter(|said| said.counts && !reads.stock);
+        // An override has the same key as what it overrules.
+        said.filter(|said| said.key == reads.name).min_by_key(|said| said.value != reads.text)
     }
 
     /// The name under which an operator writes what a process reads.

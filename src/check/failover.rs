@@ -73,6 +73,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     for service in &design.nameservices() {
         found.extend(manual(design, service));
         found.extend(unreachable_quorum(design, service));
+        found.extend(unnamed_quorum(design, service));
         found.extend(waits_for_safe_mode(design, service));
     }
     found.extend(strangers(design));
@@ -168,18 +169,38 @@ fn unreachable_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<
     if !service.automatic {
         return None;
     }
-    let faults =
-        [fault("kill", "zkfc", "0s", "never"), fault("kill", "active-namenode", "10s", "never")];
     let parted =
         said.value.split(|c: char| c == ',' || parts_nothing(c)).filter(|one| !one.is_empty());
-    let injury = "without controllers, the active NameNode is killed";
-    let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Outage);
     let finding = Finding::about(&QUORUM_UNREADABLE, Some(said)).says(
         "The whole text is taken for the name of one host. No failover controller starts, and no \
          NameNode becomes active.",
         format!("{} = {}", said.name, parted.collect::<Vec<_>>().join(",")),
     );
-    Some(finding.shown_by(drill.advice(vec![format!("fault=[{}]", faults[1])])))
+    Some(finding.shown_by(without_controllers(service)))
+}
+
+/// The list belongs into core-site.xml: who has not shown that file may well have it.
+fn unnamed_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    let beside =
+        design.first_of(&["fs.defaultFS"]).filter(|_| design.origin == Origin::Upstream)?;
+    if !service.automatic || design.first_of(&[QUORUM]).is_some() {
+        return None;
+    }
+    let servers: Vec<&str> = service.servers.iter().map(|one| design.host(one)).collect();
+    let finding = Finding::missing(&QUORUM_UNREADABLE, Some(beside)).says(
+        "There is no such list, and controllers do not read zoo.cfg. None starts, and no NameNode \
+         becomes active.",
+        format!("{QUORUM} = {}:2181", servers.join(":2181,")),
+    );
+    Some(finding.shown_by(without_controllers(service)))
+}
+
+fn without_controllers(service: &Nameservice<'_>) -> Drill {
+    let faults =
+        [fault("kill", "zkfc", "0s", "never"), fault("kill", "active-namenode", "10s", "never")];
+    let injury = "without controllers, the active NameNode is killed";
+    let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Outage);
+    drill.advice(vec![format!("fault=[{}]", faults[1])])
 }
 
 /// Hosts of the quorum string that run no server, where the servers are known.

@@ -8,8 +8,10 @@ use super::Family;
 use super::design::{Design, Nameservice};
 use super::drill::{ACTIVE, Drill, Load, Shows, fault, hadoop};
 use super::finding::{Finding, Rule, Severity};
+use super::timeouts::HEALTH;
+use crate::engine::time::SimDuration;
 use crate::scenario::Said;
-use crate::scenario::fencing::{Line, lines};
+use crate::scenario::fencing::{Line, always_fails, lines};
 use crate::scenario::said::Reads;
 
 const METHODS: &str = "dfs.ha.fencing.methods";
@@ -29,6 +31,14 @@ const UNREADABLE: Rule = Rule {
     title: "a fencing method that cannot be read",
     because: "methods stand one a line; what is neither sshfence(…) nor shell(…) is taken for a \
               Java class, and without that class the controller does not start (NodeFencer)",
+    shown: true,
+};
+const ALWAYS_FAILS: Rule = Rule {
+    id: "fencing/always-fails",
+    severity: Severity::Lethal,
+    title: "every fencing method fails",
+    because: "without a successful method nobody is promoted in the place of an active that \
+              did not give way by itself (ZKFailoverController.doFence)",
     shown: true,
 };
 const SSH_ALONE: Rule = Rule {
@@ -78,6 +88,7 @@ pub(super) const FAMILY: Family = Family {
     rules: &[
         &MISSING,
         &UNREADABLE,
+        &ALWAYS_FAILS,
         &SSH_ALONE,
         &SSH_WITHOUT_KEY,
         &UNFENCED_DIRECTORY,
@@ -93,6 +104,8 @@ enum Method {
     Ssh,
     /// `/bin/true` and its like.
     Nothing,
+    /// `/bin/false` and its like.
+    Fails,
     Script(String),
     /// A Java class of somebody's own.
     Class,
@@ -105,6 +118,7 @@ fn methods(text: &str) -> Vec<Method> {
     let methods = lines(text).map(|line| match line {
         Ok(Line::Ssh { .. }) => Method::Ssh,
         Ok(Line::Shell(command)) if NOTHING.contains(&command.trim()) => Method::Nothing,
+        Ok(Line::Shell(command)) if always_fails(command) => Method::Fails,
         Ok(Line::Shell(command)) => Method::Script(command.trim().to_string()),
         Ok(Line::Powershell | Line::Class(_)) => Method::Class,
         Err(line) => Method::Unreadable(line.to_string()),
@@ -140,7 +154,7 @@ pub(super) fn succeeds(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
     is_read(design, service)
         && each(design, service).iter().all(|fencing| {
             let kills = |method: &Method| *method != Method::Ssh || !lacks_key(&fencing.keys);
-            fencing.methods.iter().any(kills)
+            fencing.methods.iter().filter(|method| **method != Method::Fails).any(kills)
         })
 }
 
@@ -168,7 +182,7 @@ struct Fencing<'a> {
 fn each<'a>(design: &'a Design<'a>, service: &'a Nameservice<'a>) -> Vec<Fencing<'a>> {
     let mut ways: Vec<(Reads, Vec<&str>)> = Vec::new();
     for namenode in &service.namenodes {
-        let text = design.reads(namenode, METHODS);
+        let text = design.controller_reads(namenode, METHODS);
         match ways.iter_mut().find(|(known, _)| *known == text) {
             Some((_, names)) => names.push(&namenode.name),
             None => ways.push((text, vec![namenode.name.as_str()])),
@@ -181,7 +195,7 @@ fn each<'a>(design: &'a Design<'a>, service: &'a Nameservice<'a>) -> Vec<Fencing
         whom: (!alone).then(|| names.join(" or ")),
         methods: methods(&text.text),
         text,
-        keys: design.reads(service.namenodes[0], KEY_FILES),
+        keys: design.controller_reads(service.namenodes[0], KEY_FILES),
     });
     fencing.collect()
 }
@@ -190,6 +204,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let rules = [
         Fencing::missing,
         Fencing::unreadable,
+        Fencing::always_fails,
         Fencing::ssh_without_key,
         Fencing::ssh_alone,
         Fencing::unfenced_directory,
@@ -213,8 +228,10 @@ const POWER_SWITCH: &str = "sshfence\nshell(/path/to/power-off $target_host)";
 const POWER_LOSS: &str = "the active NameNode's host loses power";
 
 impl Fencing<'_> {
+    /// Whether there is such a method, and no other that could succeed.
     fn all(&self, method: &Method) -> bool {
-        !self.methods.is_empty() && self.methods.iter().all(|one| one == method)
+        let is_alike = |one| one == method || one == &Method::Fails;
+        self.methods.contains(method) && self.methods.iter().all(is_alike)
     }
 
     /// Whether journals refuse an old writer; a shared directory does not.
@@ -285,10 +302,26 @@ impl Fencing<'_> {
     fn unreadable(&self) -> Option<Finding> {
         let line = self.methods.iter().find_map(|method| match method {
             Method::Unreadable(line) => Some(line),
-            Method::Ssh | Method::Nothing | Method::Script(_) | Method::Class => None,
+            Method::Ssh | Method::Nothing | Method::Fails | Method::Script(_) | Method::Class => {
+                None
+            }
         })?;
         let why = format!("\"{line}\" is no method. ");
         self.nobody_starts(Finding::about(&UNREADABLE, self.said()), &why, SSH_THEN_TRUE)
+    }
+
+    fn always_fails(&self) -> Option<Finding> {
+        if !self.all(&Method::Fails) {
+            return None;
+        }
+        let (instead, advice) =
+            self.with(if self.has_epochs() { SSH_THEN_TRUE } else { POWER_SWITCH });
+        let finding = Finding::about(&ALWAYS_FAILS, self.said())
+            .says(format!("When {} dies, the other one is not promoted.", self.active()), instead);
+        let killed = [fault("kill", "active-namenode", "10s", "never")];
+        let drill =
+            Drill::new("the active NameNode is killed", self.writers(), &killed, Shows::Outage);
+        self.shown(finding, drill.advice(advice))
     }
 
     fn ssh_without_key(&self) -> Option<Finding> {
@@ -366,7 +399,7 @@ impl Fencing<'_> {
     fn nobody_fenced(&self) -> Option<Finding> {
         let no_key = lacks_key(&self.keys);
         let idle = |method: &Method| match method {
-            Method::Nothing => true,
+            Method::Nothing | Method::Fails => true,
             Method::Ssh => no_key,
             Method::Script(_) | Method::Class | Method::Unreadable(_) => false,
         };
@@ -386,6 +419,12 @@ impl Fencing<'_> {
             ),
             instead,
         );
+        // Else nobody takes over from one that is paused.
+        let [one, other] = [0, 1].map(|nth| self.service.namenodes[nth]);
+        let patience = self.design.controller_reads(one, HEALTH).span.unwrap_or_default();
+        if patience.is_zero() || SimDuration::from_secs(90) < patience || one.host == other.host {
+            return Some(finding);
+        }
         let paused = [fault("pause", "active-namenode", "10s", "100s")];
         let readers = Load::Readers(self.service.name);
         let injury = "the active NameNode is paused for 100 s";
@@ -396,10 +435,10 @@ impl Fencing<'_> {
     fn script(&self) -> Option<Finding> {
         // What stands behind a method that always succeeds is never run.
         let mut tried = self.methods.iter().skip_while(|method| {
-            matches!(method, Method::Ssh | Method::Class | Method::Unreadable(_))
+            matches!(method, Method::Ssh | Method::Fails | Method::Class | Method::Unreadable(_))
         });
         let Some(Method::Script(command)) = tried.next() else { return None };
-        let has_fallback = tried.any(|method| *method != Method::Ssh);
+        let has_fallback = tried.any(|method| !matches!(method, Method::Ssh | Method::Fails));
         let (does, outcome) = if has_fallback { ("hangs", "hang") } else { ("fails", "failure") };
         let or = if has_fallback { "" } else { " or hangs" };
         let finding = Finding::about(&SCRIPT, self.said()).says(

@@ -96,6 +96,10 @@ pub fn check(design: &Design<'_>) -> Checked {
     if clients.any(|client| is_named(&client.name)) {
         findings.iter_mut().for_each(|finding| finding.drill = None);
     }
+    let drills = findings.iter_mut().filter_map(|finding| finding.drill.as_mut());
+    for advice in drills.filter_map(|drill| drill.advice.as_mut()) {
+        *advice = advice.iter().flat_map(|set| design.for_everybody(set)).collect();
+    }
     // Two nameservices that read the same words need to hear of them once.
     let mut told = Vec::new();
     findings.retain(|one| {

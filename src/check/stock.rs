@@ -128,9 +128,9 @@ fn waiting(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
         return None;
     }
     // The advice is for clients that stay until a failover of ordinary length is over.
-    let reads = |key| design.reads(service.namenodes[0], key);
-    let slow = reads(SESSION).span.is_some_and(|span| SimDuration::from_secs(30) < span);
-    let hedging = reads(PROVIDER).text.contains("Hedging");
+    let session = design.controller_reads(service.namenodes[0], SESSION);
+    let slow = session.span.is_some_and(|span| SimDuration::from_secs(30) < span);
+    let hedging = design.reads(service.namenodes[0], PROVIDER).text.contains("Hedging");
     if slow || hedging || clients::impatient(design, service).is_some() {
         return None;
     }

@@ -14,7 +14,7 @@ use crate::scenario::Said;
 use crate::scenario::said::Reads;
 
 pub(super) const SESSION: &str = "ha.zookeeper.session-timeout.ms";
-const HEALTH: &str = "ha.health-monitor.rpc-timeout.ms";
+pub(super) const HEALTH: &str = "ha.health-monitor.rpc-timeout.ms";
 const WRITE: &str = "dfs.qjournal.write-txns.timeout.ms";
 const RPC: &str = "ipc.client.rpc-timeout.ms";
 /// What a takeover waits for, a call after the other.
@@ -188,7 +188,7 @@ impl View<'_> {
     }
 
     fn session(&self) -> Option<Finding> {
-        let reads = self.design.reads(self.service.namenodes[0], SESSION);
+        let reads = self.design.controller_reads(self.service.namenodes[0], SESSION);
         let (asked, (least, most)) = (reads.span?, granted(self.design)?);
         let given = asked.max(least).min(most);
         let better = given.max(SESSION_STOCK).min(most).as_millis();
@@ -278,7 +278,7 @@ impl View<'_> {
     }
 
     fn health(&self) -> Option<Finding> {
-        let reads = self.design.reads(self.service.namenodes[0], HEALTH);
+        let reads = self.design.controller_reads(self.service.namenodes[0], HEALTH);
         let span =
             reads.span.filter(|span| !span.is_zero() && *span < HEALTH_LEAST && !reads.stock)?;
         let pause = span.saturating_add(s(3));

@@ -251,5 +251,11 @@ pub(super) fn compared(files: &[String]) -> Vec<String> {
     let first = [FAMILIES[0].0.to_string()];
     let files = if files.is_empty() { &first } else { files };
     let members = |file: &String| family(file).unwrap_or_else(|| vec![file.clone()]);
-    files.iter().flat_map(members).collect()
+    let mut all: Vec<String> = Vec::new();
+    for file in files.iter().flat_map(members) {
+        if !all.contains(&file) {
+            all.push(file); // families share some
+        }
+    }
+    all
 }

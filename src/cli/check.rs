@@ -64,6 +64,7 @@ Exit status:
 pub(super) struct CheckArgs {
     /// Scenario file
     #[arg(required_unless_present_any = FILES, conflicts_with_all = FILES)]
+    #[arg(conflicts_with_all = ["hosts", "profile"])]
     scenario: Option<String>,
 
     #[command(flatten)]
@@ -141,11 +142,17 @@ impl Subject {
     fn check(&self) -> Result<Checked, Failure> {
         let (scenario, said) = self.read(&[]).map_err(Failure::BadInput)?;
         let (said, origin) = match &self.imported {
-            None => (&said, Origin::Scenario),
-            Some((_, imported)) if imported.client_only => (&imported.said, Origin::Client),
-            Some((_, imported)) => (&imported.said, Origin::Upstream),
+            None => (said, Origin::Scenario),
+            Some((_, imported)) => {
+                // What is set takes the place of what the files say under its key.
+                let mut set: Vec<Said> = said.into_iter().filter(Said::is_set).collect();
+                let mut said = imported.said.clone();
+                said.retain(|written| set.iter().all(|set| set.key != written.key));
+                said.append(&mut set);
+                (said, if imported.client_only { Origin::Client } else { Origin::Upstream })
+            }
         };
-        Ok(check(&Design { scenario: &scenario, said, words: &self.words, origin }))
+        Ok(check(&Design { scenario: &scenario, said: &said, words: &self.words, origin }))
     }
 
     /// The line that repeats a run.
@@ -188,6 +195,21 @@ impl Subject {
         }
         Ok(())
     }
+}
+
+/// What is lethal in some files and not in their scenario, which runs as if it were mended.
+pub(super) fn lost_by_import(
+    imported: (Files, Imported),
+    words: Vocabulary,
+) -> Result<Vec<Finding>, Failure> {
+    let (path, title, sets) = (IMPORTED.to_string(), String::new(), Vec::new());
+    let subject = Subject { path, title, imported: Some(imported), sets, words };
+    let (scenario, said) = &subject.read(&[]).map_err(Failure::BadInput)?;
+    let kept = check(&Design { scenario, said, words: &subject.words, origin: Origin::Scenario });
+    let mut lost = subject.check()?.findings;
+    lost.retain(|one| one.rule.severity == Severity::Lethal);
+    lost.retain(|one| kept.findings.iter().all(|kept| kept.rule.id != one.rule.id));
+    Ok(lost)
 }
 
 pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {

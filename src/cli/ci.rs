@@ -28,6 +28,11 @@ pub(super) struct CiArgs {
 }
 
 impl CiArgs {
+    /// Whether a file is to be written.
+    pub(super) const fn is_asked(&self) -> bool {
+        self.junit.is_some() || self.sarif.is_some()
+    }
+
     /// Tells whoever wants to know.
     pub(super) fn tell(&self, all: &[Told]) -> Outcome {
         if let Some(path) = &self.junit {

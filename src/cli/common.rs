@@ -128,6 +128,13 @@ pub(super) fn read(path: &str, sets: &SetArgs, words: &Vocabulary) -> Result<Doc
     Ok(loaded.map_err(|complaint| Failure::BadInput(complaint.to_string()))?.document)
 }
 
+/// Lists the keys of a file that no model reads. What else is wrong with it, its reader says.
+pub(super) fn tell_unused(path: &str, words: &Vocabulary) {
+    for unused in load(path, &[], &Disk, words).map(|loaded| loaded.unused).unwrap_or_default() {
+        complain(&format!("unused: {unused}"));
+    }
+}
+
 /// Reads one scenario.
 pub(super) fn read_scenario(
     path: &str,
@@ -143,6 +150,19 @@ pub(super) fn read_scenario(
     }
 }
 
+/// Whether what is set is the plan of faults, or a part of it.
+pub(super) fn is_of_faults(set: &str) -> bool {
+    set.split(['.', '=']).next().is_some_and(|first| first.trim() == "fault")
+}
+
+/// Whether faults strike in it, beside those that bring a design up.
+pub(super) fn has_faults(document: &Document) -> bool {
+    match document {
+        Document::Scenario(scenario) => !scenario.is_architecture(),
+        Document::Disaster(_) => true,
+    }
+}
+
 /// Reads a design or a disaster of a pair: what is set below `fault` is set in whatever has faults,
 /// everything else in designs.
 pub(super) fn read_half(
@@ -151,13 +171,15 @@ pub(super) fn read_half(
     words: &Vocabulary,
 ) -> Result<Document, Failure> {
     let as_written = read(path, &SetArgs::default(), words)?;
-    let (design, faults) = match &as_written {
-        Document::Scenario(scenario) => (true, !scenario.is_architecture()),
-        Document::Disaster(_) => (false, true),
-    };
-    let applies = |set: &&String| if set.starts_with("fault.") { faults } else { design };
+    let (design, faults) = (matches!(as_written, Document::Scenario(_)), has_faults(&as_written));
+    let applies = |set: &&String| if is_of_faults(set) { faults } else { design };
     let sets: Vec<String> = set.sets.iter().filter(applies).cloned().collect();
     if sets.is_empty() { Ok(as_written) } else { read(path, &SetArgs { sets }, words) }
+}
+
+/// The command that judges a finding, or a folder of them.
+pub(super) fn replay_of(path: &Path) -> String {
+    quoted(&["hadr".into(), "replay".into(), path.display().to_string()])
 }
 
 /// Reads a file of assumptions, or else those that come with hadr.

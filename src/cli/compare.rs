@@ -16,8 +16,8 @@ use super::builtin;
 use super::campaign::{Manner, replicate, stopped_by_user};
 use super::ci::CiArgs;
 use super::common::{
-    Format, OutputArgs, SetArgs, complain, quoted, read_assumed, read_half, read_scenario,
-    write_files,
+    Format, OutputArgs, SetArgs, complain, has_faults, quoted, read, read_assumed, read_half,
+    read_scenario, tell_unused, write_files,
 };
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs};
@@ -33,8 +33,8 @@ use crate::report;
 use crate::report::compare_page::Language;
 use crate::report::run_text::Shown;
 use crate::report::told::Told;
-use crate::runner::check_commands;
 use crate::runner::objectives::Asked;
+use crate::runner::{Record, check_commands};
 use crate::scenario::model::Disaster;
 use crate::scenario::prices::{PRICES, Prices};
 use crate::scenario::{Document, Scenario, Vocabulary};
@@ -49,7 +49,7 @@ use crate::systems::Registry;
 /// which is quicker; `ingest`, two sites that both take files; `mistakes`, files that somebody
 /// deletes; ways to keep one service up: `hdfs`, `database`, `metastore`, `membership` (of an
 /// Impala); and `stack`, one site under heavier load. What is set below `fault` is set in
-/// disasters, everything else in architectures.
+/// disasters, everything else in architectures. Files of the same name go by their paths.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct CompareArgs {
@@ -60,7 +60,8 @@ pub(super) struct CompareArgs {
     pub(super) set: SetArgs,
 
     /// Replications of each pair
-    #[arg(long, value_name = "N", default_value_t = 60, help_heading = "Reproduction")]
+    #[arg(long, value_name = "N", default_value_t = 60, help_heading = "Reproduction",
+          value_parser = value_parser!(u64).range(1..))]
     pub(super) runs: u64,
 
     /// Seed of the first replication; the k-th has this plus k
@@ -225,6 +226,30 @@ impl CompareArgs {
         quoted(&words)
     }
 
+    /// What the files say, each under a name that no other has: cells are known by their names.
+    fn documents(&self, files: &[String], words: &Vocabulary) -> Result<Vec<Document>, Failure> {
+        let each = |read: &dyn Fn(&str) -> Result<Document, Failure>| {
+            files.iter().map(|file| read(file)).collect::<Result<Vec<_>, _>>()
+        };
+        let mut documents = each(&|file| read_half(file, &self.set, words))?;
+        if !documents.iter().any(has_faults) {
+            // Without a disaster, faults that are set are the designs'.
+            documents = each(&|file| read(file, &self.set, words))?;
+        }
+        let mut names = Vec::from_iter(documents.iter_mut().map(|document| match document {
+            Document::Scenario(scenario) => &mut scenario.name,
+            Document::Disaster(disaster) => &mut disaster.name,
+        }));
+        let mut all = Vec::from_iter(names.iter().map(|name| (**name).clone()));
+        all.extend(self.baseline.as_ref().map(|_| BASELINE.to_string()));
+        for (name, file) in names.iter_mut().zip(files) {
+            if 1 < all.iter().filter(|other| **other == **name).count() {
+                name.clone_from(file);
+            }
+        }
+        Ok(documents)
+    }
+
     pub(super) fn grid(&self, registry: &Registry) -> Result<Grid, Failure> {
         let words = Vocabulary::of(registry);
         let files = builtin::compared(&self.files);
@@ -236,8 +261,8 @@ impl CompareArgs {
             let scenario = Scenario { name: BASELINE.to_string(), ..baseline };
             designs.push(Design { scenario, file: file.clone(), set });
         }
-        for file in &files {
-            match read_half(file, &self.set, &words)? {
+        for (document, file) in self.documents(&files, &words)?.into_iter().zip(&files) {
+            match document {
                 Document::Scenario(scenario) => {
                     let (file, set) = (file.clone(), self.set.clone());
                     designs.push(Design { scenario: *scenario, file, set });
@@ -289,16 +314,29 @@ impl CompareArgs {
         Ok(Grid { cells, scenarios, commands, designs, disasters })
     }
 
+    /// Runs the whole grid, but for what an interrupted campaign has left in its folder.
+    fn resume(&self, grid: &Grid, registry: Registry) -> Result<Comparison, Failure> {
+        let scenarios = Vec::from_iter(grid.cells.iter().map(|cell| &cell.scenario));
+        let kept = Kept::open(&self.folder.out, self.parts.part(), &format!("{scenarios:?}"));
+        let found = self.simulate(grid, registry, Some(&kept))?;
+        if !stopped_by_user().load(Ordering::Relaxed) {
+            kept.forget();
+        }
+        Ok(found)
+    }
+
     /// Runs the whole grid.
-    pub(super) fn simulate(&self, grid: &Grid, registry: Registry) -> Result<Comparison, Failure> {
+    pub(super) fn simulate(
+        &self,
+        grid: &Grid,
+        registry: Registry,
+        kept: Option<&Kept<Record>>,
+    ) -> Result<Comparison, Failure> {
         let reproduce = self.reproduce();
         let (jobs, quiet) = (self.jobs, self.output.style.quiet);
         let part = self.parts.part();
-        let scenarios = Vec::from_iter(grid.cells.iter().map(|cell| &cell.scenario));
-        let kept = Kept::open(&self.folder.out, part, &format!("{scenarios:?}"));
         let stories = self.parts.shard.is_none() && self.runs <= STORIES_OF_RUNS_MAX;
-        let manner =
-            Manner { part, jobs, quiet, stories, kept: Some(&kept), reproduce: &reproduce };
+        let manner = Manner { part, jobs, quiet, stories, kept, reproduce: &reproduce };
         let run = |root, runs| {
             let plan = Plan { cells: grid.cells.clone(), root, runs };
             replicate(plan, &grid.scenarios, registry.clone(), &manner)
@@ -314,9 +352,6 @@ impl CompareArgs {
             let step = precision::STEP.min(self.runs - asked);
             found = found.followed_by(run(self.seed + asked, step)?);
             asked += step;
-        }
-        if found.plan.runs == part.size(asked) {
-            kept.forget();
         }
         Ok(found)
     }
@@ -419,6 +454,10 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
         return Err(Failure::BadInput(why));
     }
     let grid = args.grid(&registry)?;
+    let words = Vocabulary::of(&registry);
+    for design in grid.designs.iter().filter(|_| !args.output.style.quiet) {
+        tell_unused(&design.file, &words);
+    }
     if grid.scenarios.iter().all(Option::is_none) {
         let why = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());
         let why = why.unwrap_or_default();
@@ -431,7 +470,7 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
         registry: &registry,
         out: (&args.folder.out, &args.output.style),
     };
-    let run = || Ok(args.simulate(&grid, registry.clone())?.into_replications());
+    let run = || Ok(args.resume(&grid, registry.clone())?.into_replications());
     let Some(replications) = args.parts.gather(&campaign, run)? else { return Ok(()) };
     let plan = Plan { cells: grid.cells.clone(), root: args.seed, runs: args.runs };
     tell(args, &grid, &Comparison::of(plan, replications), registry)

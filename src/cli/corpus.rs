@@ -1,4 +1,4 @@
-//! Corpus: findings that `hadr fuzz` stored, judged again.
+//! Corpus: findings that `hadr fuzz` stored, and scenarios that expect something, judged again.
 //!
 //! Here: one file or a folder of them; what has changed since.
 //! Never here: a second way to run anything: a finding is a scenario.
@@ -8,16 +8,17 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::ci::CiArgs;
-use super::common::{SetArgs, complain, print, read_scenario};
+use super::common::{SetArgs, complain, print, read_scenario, replay_of};
 use super::which::WhichRun;
 use super::{Failure, Outcome, compare};
+use crate::campaign::expect::disappointments;
 use crate::faults::Kind;
 use crate::oracle::{Gap, PROPERTIES};
 use crate::report::run_json::hex;
 use crate::report::told::Told;
 use crate::runner::{Record, Watch};
 use crate::scenario::Vocabulary;
-use crate::scenario::model::{ExpectedVerdict, Finding, Scenario};
+use crate::scenario::model::{Expect, ExpectedVerdict, Finding, Scenario};
 use crate::systems::Registry;
 
 /// Whether a file is a finding or a folder of them.
@@ -39,7 +40,11 @@ pub(super) fn judge(path: &str, ci: &CiArgs, registry: &Registry) -> Outcome {
     let read: Vec<_> = read.collect::<Result<_, _>>()?; // a wrong one is told before any is run
     let mut all = Vec::new();
     for (file, scenario) in files.iter().zip(&read) {
-        let told = one(&file.to_string_lossy(), scenario, registry)?;
+        let file = &*file.to_string_lossy();
+        let told = match &scenario.finding {
+            Some(finding) => one(file, (finding, scenario), registry)?,
+            None => case(file, scenario, registry)?,
+        };
         let word = if told.property.is_none() { "ok  " } else { "FAIL" };
         print(&format!("{word} {}: {}", told.file, told.claim));
         all.push(told);
@@ -69,12 +74,17 @@ fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(found)
 }
 
-/// A scenario that is a finding of some property.
+/// A scenario that is a finding of some property, or expects something.
 fn read(file: &str, words: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
     let scenario = read_scenario(file, &SetArgs::default(), words)?;
     let Some(Finding { property, .. }) = &scenario.finding else {
-        let why = format!("{file}: no [finding]: `hadr fuzz` writes one, `hadr run` runs the rest");
-        return Err(Failure::BadInput(why));
+        let why = "no [finding], which `hadr fuzz` writes, and no [expect]; `hadr run` runs it";
+        let is_plain = scenario.expect == Expect::default();
+        return if is_plain {
+            Err(Failure::BadInput(format!("{file}: {why}")))
+        } else {
+            Ok(scenario)
+        };
     };
     if !property.starts_with("model/") && PROPERTIES.iter().all(|known| known.name != property) {
         let line = super::lines::of_finding(file);
@@ -85,9 +95,37 @@ fn read(file: &str, words: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
     Ok(scenario)
 }
 
+/// Whether a scenario does under each of its seeds what its `[expect]` says.
+fn case(file: &str, scenario: &Scenario, registry: &Registry) -> Result<Told, Failure> {
+    let run = |seed: u32| {
+        let (scenario, seed) = (file.to_string(), Some(seed.into()));
+        let which = WhichRun { scenario, seed, ..WhichRun::default() };
+        Ok(which.simulate(registry.clone(), Watch::default())?.record)
+    };
+    let records: Vec<Record> = (0..scenario.expect.seeds).map(run).collect::<Result<_, _>>()?;
+    let wrong = disappointments(scenario, &records);
+    let claim = match &wrong[..] {
+        [] => format!("as expected under {} seeds", records.len()),
+        [only] => only.clone(),
+        [first, more @ ..] => format!("{first}; and {} more", more.len()),
+    };
+    Ok(Told {
+        name: scenario.name.clone(),
+        file: file.to_string(),
+        line: 1,
+        property: (!wrong.is_empty()).then(|| "expect".to_string()),
+        claim,
+        reproduce: replay_of(Path::new(file)),
+        ..Told::default()
+    })
+}
+
 /// What became of a finding; a property if its file does not expect that.
-fn one(file: &str, scenario: &Scenario, registry: &Registry) -> Result<Told, Failure> {
-    let finding = scenario.finding.as_ref().expect("it was read as one");
+fn one(
+    file: &str,
+    (finding, scenario): (&Finding, &Scenario),
+    registry: &Registry,
+) -> Result<Told, Failure> {
     let scenario_file = file.to_string();
     let which = WhichRun { scenario: scenario_file, ..WhichRun::default() };
     let record = which.simulate(registry.clone(), Watch::default())?.record;
@@ -98,7 +136,7 @@ fn one(file: &str, scenario: &Scenario, registry: &Registry) -> Result<Told, Fai
         line: super::lines::of_finding(file),
         property: unexpected.map(str::to_string),
         claim: format!("{outcome}; {}", changes(finding, &record, registry)),
-        reproduce: format!("hadr replay {file}"),
+        reproduce: replay_of(Path::new(file)),
         fingerprint: hex(record.history_digest),
     })
 }
@@ -145,6 +183,9 @@ fn hides(gap: &Gap, own: &str) -> bool {
 /// Whether it is the run that was stored; if not, which model moved.
 fn changes(finding: &Finding, record: &Record, registry: &Registry) -> String {
     let [digest, history] = [record.digest, record.history_digest].map(hex);
+    if finding.digests[1].is_empty() {
+        return "no digest was stored".to_string(); // the search never saw its end
+    }
     if finding.digests == [digest, history.clone()] {
         return "same run".to_string();
     }

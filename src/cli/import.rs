@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+use super::check::lost_by_import;
 use super::common::{complain, print, write_files};
 use super::files::Disk;
 use super::{Failure, Outcome};
@@ -122,6 +123,13 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
         }
         for unused in &imported.unused {
             complain(&format!("unused: {unused}"));
+        }
+        for lost in lost_by_import((files, imported.clone()), Vocabulary::of(registry))? {
+            let (id, title) = (lost.rule.id, lost.rule.title);
+            complain(&format!(
+                "lethal: {title} ({id}); the scenario runs as if that were mended, `hadr check` \
+                 of these files says more"
+            ));
         }
     }
     match &args.output {

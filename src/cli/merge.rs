@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser};
 
 use super::ci::CiArgs;
-use super::common::{OutputArgs, unquoted};
+use super::common::{Format, OutputArgs, unquoted};
 use super::compare::FolderArgs;
 use super::files::Disk;
 use super::{Cli, Command, Failure, Outcome, dispatch};
@@ -78,6 +78,18 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
     let words = asked["command"].as_str().and_then(unquoted).unwrap_or_default();
     let Ok(Cli { mut command }) = Cli::try_parse_from(words) else { return Err(unknown) };
     let MergeArgs { folder, ci, output, .. } = args;
+    let is_compare = matches!(command, Command::Compare(_));
+    let unheard = [
+        (
+            "--junit or --sarif",
+            ci.is_asked() && !is_compare && !matches!(command, Command::Fuzz(_)),
+        ),
+        ("--prices", folder.prices.is_some() && !is_compare),
+        ("--format json", output.format == Format::Json && matches!(command, Command::Sweep(_))),
+    ];
+    if let Some((flag, _)) = unheard.iter().find(|(_, is_unheard)| *is_unheard) {
+        return Err(Failure::BadInput(format!("{first}: its campaign has no {flag}")));
+    }
     if let Command::Compare(asked) = &mut command {
         let prices = folder.prices.clone().or(asked.folder.prices.take());
         (asked.parts.merged, asked.folder, asked.output) =

@@ -24,11 +24,12 @@ use crate::systems::Registry;
 /// Run what was stored again: a run, a campaign, or findings of `hadr fuzz`
 ///
 /// A run.json or manifest.json is to give the same digests. A finding, or each of a folder, is
-/// judged again: it fails as long as its property breaks, unless its file expects that.
+/// judged again: it fails as long as its property breaks, unless its file expects that. A
+/// scenario with an `[expect]` block is held against it.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct ReplayArgs {
-    /// run.json, manifest.json, a finding, or a folder of findings
+    /// run.json, manifest.json, a finding or a scenario that expects something, or a folder of them
     file: String,
 
     #[command(flatten)]
@@ -76,12 +77,16 @@ pub(super) fn run(args: &ReplayArgs, registry: Registry) -> Outcome {
     if corpus::is_corpus(&args.file) {
         return corpus::judge(&args.file, &args.ci, &registry);
     }
+    if args.ci.is_asked() {
+        let why = "--junit and --sarif tell of findings; of a run or a campaign the status tells";
+        return Err(Failure::BadInput(format!("{}: {why}", args.file)));
+    }
     let stored = read_json(&args.file)?;
     match (stored["schema"].as_str(), command(&args.file, &stored)?) {
         (Some("hadr.run/1"), Command::Run(again)) => {
             one(&args.file, &stored_as(&stored, again.which), registry)
         }
-        (Some("hadr.manifest/1"), Command::Compare(again)) => many(&stored, &again, registry),
+        (Some("hadr.manifest/1"), Command::Compare(again)) => many(&stored, again, registry),
         (schema, _) => {
             let found = schema.unwrap_or("none");
             let expected = "expected schema hadr.run/1 or hadr.manifest/1";
@@ -164,9 +169,11 @@ fn first_difference(again: &WhichRun, registry: Registry) -> Outcome {
     Ok(())
 }
 
-fn many(stored: &Value, again: &compare::CompareArgs, registry: Registry) -> Outcome {
+fn many(stored: &Value, mut again: compare::CompareArgs, registry: Registry) -> Outcome {
+    // An interrupted campaign has fewer than its command asks for.
+    again.runs = again.runs.min(stored["runs"].as_u64().unwrap_or(u64::MAX));
     let models = compare::models(&registry);
-    let comparison = again.simulate(&again.grid(&registry)?, registry)?;
+    let comparison = again.simulate(&again.grid(&registry)?, registry, None)?;
     let found = hex(comparison.digest_of_digests());
     let wanted = stored["digest_of_digests"].as_str().unwrap_or("");
     if found == wanted {

@@ -9,13 +9,14 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::common::{Format, OutputArgs, write_file, write_files};
+use super::common::{Format, OutputArgs, tell_unused, write_file, write_files};
 use super::which::WhichRun;
 use super::{Failure, Outcome};
 use crate::engine::note::Stamped;
 use crate::history::Fact;
 use crate::report;
 use crate::runner::{Watch, Watched};
+use crate::scenario::Vocabulary;
 use crate::systems::Registry;
 
 /// Simulate one scenario once and judge it
@@ -46,6 +47,9 @@ pub(super) struct RunArgs {
 }
 
 pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
+    if !args.output.style.quiet {
+        tell_unused(&args.which.scenario, &Vocabulary::of(&registry));
+    }
     let watch = Watch {
         story: true,
         census: args.census,

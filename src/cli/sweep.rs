@@ -11,7 +11,7 @@ use std::sync::Arc;
 use clap::Args;
 
 use super::campaign::{Manner, replicate};
-use super::common::{OutputStyle, SetArgs, quoted, read, write_files};
+use super::common::{OutputStyle, SetArgs, is_of_faults, quoted, read, write_files};
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, screening};
@@ -96,7 +96,7 @@ impl SweepArgs {
     fn scenario(&self, sets: &[String], words: &Vocabulary) -> Result<Scenario, Failure> {
         let sets = [&self.set.sets[..], sets].concat();
         let (faults, others): (Vec<String>, Vec<String>) =
-            sets.into_iter().partition(|set| set.starts_with("fault."));
+            sets.into_iter().partition(|set| is_of_faults(set));
         let bad = |message: &str| Failure::BadInput(message.to_string());
         let (mut design, mut disaster) = (None, None);
         for file in &self.files {
@@ -188,7 +188,11 @@ impl SweepArgs {
         self.style.print(&format!("repeat it: {}", self.reproduce()));
         let written: Vec<&str> = files.iter().map(|(name, _)| name.as_str()).collect();
         self.style.print(&format!("written to {}: {}", self.out.display(), written.join(", ")));
-        Ok(())
+        match summary.verdict().exit_status() {
+            0 if summary.cells.iter().any(|cell| 0 < cell.unharmed) => Err(Failure::Status(3)),
+            0 => Ok(()),
+            status => Err(Failure::Status(status)),
+        }
     }
 
     /// A record of each step of each trajectory of this part.

@@ -119,11 +119,15 @@ fn explained(name: &str, record: &Record) -> Result<usize, Failure> {
 }
 
 pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
+    let file = &args.which.scenario;
+    let stored = if file.ends_with(".json") { replay::stored_run(file)? } else { None };
+    if stored.is_some() && args.which.has_flags() {
+        let why = "a stored run is repeated as it was; for another one, name its scenario";
+        return Err(Failure::BadInput(format!("{file}: {why}")));
+    }
     if let Some(other) = &args.diff {
         return diff::first_difference(&args.which, other, registry);
     }
-    let file = &args.which.scenario;
-    let stored = if file.ends_with(".json") { replay::stored_run(file)? } else { None };
     let which = stored.as_ref().map_or(&args.which, |stored| &stored.which);
     let watch = Watch { story: true, trace: true, ..Watch::default() };
     let watched = which.simulate(registry, watch)?;

@@ -57,7 +57,8 @@ pub(super) struct ValidateArgs {
     runs: u64,
 
     /// Seed of the first run; the k-th has this plus k
-    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
+          value_parser = clap::value_parser!(u64).range(..1 << 63))]
     seed: u64,
 
     /// Threads; all cores if nothing is said
@@ -82,7 +83,7 @@ Exit status:
   0    the simulation agrees with what was measured
   1    it disagrees
   2    bad usage or bad input
-  3    inconclusive: nothing disagrees, but fewer than five runs were measured
+  3    inconclusive: nothing disagrees, but too few runs were measured or simulated
   101  our own bug";
 
 impl ValidateArgs {

@@ -42,6 +42,12 @@ pub(super) struct WhichRun {
 }
 
 impl WhichRun {
+    /// Whether anything is said beside the file.
+    pub(super) const fn has_flags(&self) -> bool {
+        let is_which = self.under.is_some() || self.seed.is_some() || self.lineage.is_some();
+        is_which || !self.set.sets.is_empty() || !self.plants.is_empty()
+    }
+
     /// A finding is a run, and brings its own.
     pub(super) fn seed_of(&self, scenario: &Scenario) -> u64 {
         let found = || scenario.finding.as_ref().map_or(0, |finding| finding.seed);

@@ -85,14 +85,24 @@ impl YearsArgs {
         self.command("years", &flags)
     }
 
+    /// The time between episodes counts as served: a service for which that is not so.
+    fn never_served(
+        &self,
+        design: &Arc<Scenario>,
+        registry: &Arc<Registry>,
+    ) -> Result<Option<String>, Failure> {
+        let opened = Session::open(design.clone(), registry.clone(), self.seed, Watch::default());
+        let calm = opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.design)))?;
+        let calm = super::caught(self.reproduce(), || Ok(calm.finish()))?;
+        Ok(calm.services.into_iter().find(|one| one.measure.rto.censored()).map(|one| one.name))
+    }
+
     fn simulate(
         &self,
         (design, all): (&Arc<Scenario>, &[Exposure]),
         kept: &Kept<Replication>,
         registry: &Arc<Registry>,
     ) -> Result<Vec<Replication>, Failure> {
-        let opened = Session::open(design.clone(), registry.clone(), self.seed, Watch::default());
-        opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.design)))?;
         kept.begin()?;
         let numbers: Vec<u64> = self.parts.part().numbers(self.runs).collect();
         let bar = progress_bar(numbers.len() as u64, self.output.style.quiet);
@@ -159,6 +169,17 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
     }
     if design.loads.is_empty() {
         return Err(bad("expected a [[workload]]: availability is what clients see"));
+    }
+    if design.run.horizon < design.run.jitter + design.run.stability {
+        return Err(bad(
+            "expected a horizon beyond jitter and stability: episodes would go unseen",
+        ));
+    }
+    if let Some(service) = args.never_served(&design, &registry)? {
+        return Err(bad(&format!("{service} is away though nothing fails; `hadr run` shows why")));
+    }
+    if !design.objectives.is_empty() && !args.output.style.quiet {
+        complain("years are not judged; `hadr compare` judges the scenario's objectives");
     }
     let hazards = read_assumed(args.hazards.as_deref(), HAZARDS, Hazard::read)?;
     let all = Exposure::of(&design, &hazards).map_err(|why| bad(&why))?;

@@ -177,3 +177,19 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
     }
     page
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lead_is_told_with_its_doubt_and_a_tie_as_one() {
+        let told = |by_s, doubt_s| {
+            let [by, doubt] = [by_s, doubt_s].map(SimDuration::from_secs);
+            ahead(&Lead { over: "warm".to_string(), by, give_or_take: Some(doubt) }, Paint::PLAIN)
+        };
+        assert_eq!(told(0, 0), "level with warm in these runs");
+        assert!(told(5, 9).starts_with("ahead of warm") && told(5, 9).contains("may be chance"));
+        assert!(told(9, 5).starts_with("ahead of warm") && told(9, 5).ends_with("a year"));
+    }
+}

@@ -50,7 +50,23 @@ pub fn table(summary: &Summary, knobs: &[&str], paint: Paint) -> String {
             page.push_str(&format!("{}\n", line.trim_end()));
         }
     }
-    page
+    page + &remarks(summary, paint)
+}
+
+/// What the numbers of a point do not say: that nothing struck, what became of objectives.
+fn remarks(summary: &Summary, paint: Paint) -> String {
+    let mut lines = String::new();
+    for cell in &summary.cells {
+        let unharmed =
+            (0 < cell.unharmed).then(|| format!("in {} runs no fault struck", cell.unharmed));
+        let open = cell.undecided.iter().map(|gap| format!("objective open: {gap}"));
+        let missed = cell.missed.iter().map(|one| format!("objective missed: {}", one.claim));
+        let doubts = unharmed.into_iter().chain(open).map(|text| (Ink::Doubt, text));
+        for (ink, text) in doubts.chain(missed.map(|text| (Ink::Bad, text))) {
+            lines.push_str(&format!("  {}: {}\n", cell.architecture, paint.with(ink, &text)));
+        }
+    }
+    if lines.is_empty() { lines } else { format!("\n{lines}") }
 }
 
 /// Knobs by the mean change of a measure (`RTO of hdfs-write`) that a turn over two thirds of their

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::objectives::Asked;
 use super::paths::Paths;
 use super::record::{
-    CensusRow, ExitRecord, FailoverRecord, FaultRecord, Phase, Record, ResourceRecord,
+    CUT_SHORT, CensusRow, ExitRecord, FailoverRecord, FaultRecord, Phase, Record, ResourceRecord,
     ServiceRecord, TimelineLine, Weight,
 };
 use super::session::Session;
@@ -17,7 +17,7 @@ use super::trace::Trace;
 use crate::engine::core::Life;
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::{Fate, Unstruck};
+use crate::faults::{Fate, Kind, Unstruck};
 use crate::measure::Measured;
 use crate::oracle::Gap;
 
@@ -91,7 +91,16 @@ impl Session {
         if let Some(limit) = self.world.limit_hit() {
             gaps.push(Gap::Unseen { what: format!("the run hit {limit} and was ended") });
         }
-        let faults = self.fault_records(&mut gaps);
+        let faults = self.fault_records(end, &mut gaps);
+        // An outage that has begun is censored; one that is yet to come must not pass for none.
+        let injuries = faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
+        let is_late = |at| end < at + self.scenario.run.stability;
+        if self.horizon() <= end
+            && injuries.filter_map(|fault| fault.at).any(is_late)
+            && !before.services.iter().any(|service| service.rto.censored())
+        {
+            gaps.push(Gap::Unseen { what: CUT_SHORT.to_string() });
+        }
         let failovers = before.failovers.iter().map(|found| FailoverRecord {
             resource: self.names.resources[found.resource.0 as usize].clone(),
             from: name(found.from),
@@ -169,23 +178,25 @@ impl Session {
         }
     }
 
-    fn fault_records(&self, gaps: &mut Vec<Gap>) -> Vec<FaultRecord> {
+    fn fault_records(&self, end: SimTime, gaps: &mut Vec<Gap>) -> Vec<FaultRecord> {
         let mut records = Vec::new();
         for (injury, fault) in self.injuries.fates().into_iter().zip(self.injuries.faults()) {
             let kind = fault.kind.name().to_string();
+            let mut never = |why: &str| {
+                gaps.push(Gap::FaultNeverStruck { index: injury.fault, why: why.to_string() });
+                let (kind, target) = (kind.clone(), fault.target.of.phrase());
+                FaultRecord { at: None, kind, target, until: None }
+            };
             let record = match injury.fate {
+                // It met the audit, and no client.
+                Fate::Struck { at, .. } if end < at => never("it came after the run's end"),
                 Fate::Struck { at, processes, hosts, until } => {
                     let processes = processes.iter().map(|one| self.world.process_name(*one));
                     let hosts = hosts.iter().map(|one| self.world.host_name(*one));
                     let target = processes.chain(hosts).collect::<Vec<_>>().join(" ");
                     FaultRecord { at: Some(at), kind, target, until }
                 }
-                Fate::NeverStruck(why) => {
-                    let why = Unstruck::phrase(why).to_string();
-                    gaps.push(Gap::FaultNeverStruck { index: injury.fault, why });
-                    let target = fault.target.of.phrase();
-                    FaultRecord { at: None, kind, target, until: None }
-                }
+                Fate::NeverStruck(why) => never(Unstruck::phrase(why)),
             };
             records.push(record);
         }

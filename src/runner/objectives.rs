@@ -14,9 +14,9 @@ use std::cmp::Ordering;
 
 use super::record::{Gap, Record, ServiceRecord, Violation};
 use crate::engine::time::{SimDuration, SimTime};
-use crate::measure::Rto;
 use crate::measure::mean::Mean;
 use crate::measure::quantile::{Level, is_beyond, quantile};
+use crate::measure::{Loss, Rto};
 use crate::scenario::Scenario;
 use crate::scenario::model::{Bound, Measure, Objective, Statistic};
 
@@ -31,7 +31,7 @@ const MEAN_RUNS_MIN: usize = 30;
 pub struct Asked {
     /// In the order of its file.
     pub objectives: Vec<Objective>,
-    /// The service that is meant where an objective names none.
+    /// The service that is meant where an objective names none; lost writes are then those of all.
     pub service: String,
 }
 
@@ -67,8 +67,7 @@ impl Asked {
     ) -> (Vec<Violation>, Vec<Gap>) {
         let (mut violations, mut gaps) = (Vec::new(), Vec::new());
         for objective in objectives {
-            let service = objective.service.as_deref().unwrap_or(&self.service);
-            match hold(objective, service, records, of) {
+            match hold(objective, &self.service, records, of) {
                 Held::Yes => {}
                 Held::No { value, at } => violations.push(Violation {
                     property: PROPERTY,
@@ -102,9 +101,9 @@ enum Held {
     Unseen(&'static str),
 }
 
-fn hold(objective: &Objective, service: &str, records: &[Record], of: Of) -> Held {
+fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held {
     let Objective { measure, bound, statistic, .. } = *objective;
-    let seen = |record| Some((value(record, service, measure)?, record));
+    let seen = |record| Some((value(record, objective, first)?, record));
     let mut runs: Vec<_> = records.iter().filter_map(seen).collect();
     // Shortest first, what was not seen to end last.
     runs.sort_by_key(|(value, _)| (value.is_none(), *value));
@@ -126,7 +125,7 @@ fn hold(objective: &Objective, service: &str, records: &[Record], of: Of) -> Hel
     let is_loss = matches!(measure, Measure::LostAcked | Measure::LostBytes | Measure::HalfThere);
     let mut losses = records.iter().flat_map(|record| &record.services);
     let unaudited = |one: &ServiceRecord| {
-        one.name == service && one.measure.loss.is_some_and(|loss| 0 < loss.unaudited)
+        is_about(objective, one) && one.measure.loss.is_some_and(|loss| 0 < loss.unaudited)
     };
     match bound.holds(value) {
         _ if of == Of::Design && !is_sure => Held::Unseen("too few runs"),
@@ -137,8 +136,15 @@ fn hold(objective: &Objective, service: &str, records: &[Record], of: Of) -> Hel
         true if of == Of::Design && records.iter().any(Record::went_unharmed) => {
             Held::Unseen("in some runs no fault struck")
         }
+        true if of == Of::Design && records.iter().any(Record::was_cut_short) => {
+            Held::Unseen("some runs ended too soon after a fault")
+        }
         true => Held::Yes,
     }
+}
+
+fn is_about(objective: &Objective, service: &ServiceRecord) -> bool {
+    objective.service.as_ref().is_none_or(|name| *name == service.name)
 }
 
 /// Below the bound, in it, or above.
@@ -178,13 +184,19 @@ fn mean(values: &[Option<u64>], bound: Bound) -> (Option<u64>, bool) {
 }
 
 /// Spans in nanoseconds; inner `None`: longer than was seen. Outer: not measured in this run.
-pub fn value(record: &Record, service: &str, measure: Measure) -> Option<Option<u64>> {
-    let named = |one: &&ServiceRecord| one.name == service;
+fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u64>> {
+    let named = |one: &&ServiceRecord| one.name == objective.service.as_deref().unwrap_or(first);
     let service = record.services.iter().find(named).map(|one| &one.measure);
+    if objective.service.is_some() && service.is_none() {
+        return None;
+    }
+    let about = record.services.iter().filter(|one| is_about(objective, one));
+    let losses = about.filter_map(|one| one.measure.loss);
+    let lost = |of: fn(Loss) -> u64| losses.clone().map(of).reduce(u64::saturating_add).map(Some);
     let found = || record.split_brain.iter().map(|one| &one.found);
     let span = |span: Option<SimDuration>| Some(span.map(|one| one.as_nanos()));
     let sum = |values: &mut dyn Iterator<Item = u64>| Some(Some(values.sum()));
-    match measure {
+    match objective.measure {
         Measure::Rto => match service?.rto {
             Rto::Lasted(lasted) => span(Some(lasted)),
             Rto::LongerThan(_) => Some(None),
@@ -196,10 +208,10 @@ pub fn value(record: &Record, service: &str, measure: Measure) -> Option<Option<
         Measure::AckGap => span(service?.ack_gap),
         Measure::Staleness => span(Some(service?.staleness?)),
         Measure::Unavailable => span(Some(service?.unavailable)),
-        Measure::Rpo => span(service?.loss?.rpo),
-        Measure::LostAcked => Some(Some(service?.loss.map_or(0, |loss| loss.lost_ops))),
-        Measure::LostBytes => Some(Some(service?.loss.map_or(0, |loss| loss.lost_bytes))),
-        Measure::HalfThere => Some(Some(service?.loss.map_or(0, |loss| loss.halves))),
+        Measure::Rpo => span(losses.map(|loss| loss.rpo).max_by_key(|rpo| (rpo.is_none(), *rpo))?),
+        Measure::LostAcked => lost(|loss| loss.lost_ops),
+        Measure::LostBytes => lost(|loss| loss.lost_bytes),
+        Measure::HalfThere => lost(|loss| loss.halves),
         Measure::Failed => Some(Some(service?.failed)),
         Measure::Unknown => Some(Some(service?.unknown)),
         Measure::Outages => Some(Some(service?.outages.len() as u64)),

@@ -63,7 +63,15 @@ pub struct Record {
     pub reached: Reached,
 }
 
+/// What is not seen of a run whose horizon follows a fault by less than `stability`.
+pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
+
 impl Record {
+    /// Whether it ended before a fault could show.
+    pub(super) fn was_cut_short(&self) -> bool {
+        self.gaps.iter().any(|gap| matches!(gap, Gap::Unseen { what } if what == CUT_SHORT))
+    }
+
     /// Whether it was to be injured and was not: it says nothing of its disaster. Commands and
     /// supervisors may have been there to bring it up.
     pub fn went_unharmed(&self) -> bool {

@@ -420,7 +420,7 @@ impl Session {
     /// one does not: a trace begins with the last fork.
     ///
     /// # Errors
-    /// What a role's builder refuses.
+    /// What a role's builder refuses; a fork beyond the horizon.
     pub fn open_lineage(
         scenario: Arc<Scenario>,
         registry: Arc<Registry>,
@@ -432,6 +432,9 @@ impl Session {
         let mut session = Session::open(scenario, registry, seed, untraced)?;
         for (events, branch) in lineage.forks() {
             session.advance_to_event(*events);
+            if session.horizon() < session.now() {
+                return Err(format!("no fork at event {events}: it lies beyond the horizon"));
+            }
             session = session.fork(*branch);
         }
         session.watch = watch;

@@ -15,6 +15,7 @@ pub mod import;
 pub mod json;
 mod kinds;
 pub mod model;
+pub mod overlay;
 mod palette;
 mod plan;
 pub mod prices;

@@ -186,6 +186,11 @@ fn read_run(fields: Option<Fields<'_>>) -> Result<RunSpans, Wrong> {
         let place = fields.and_then(|fields| fields.node("horizon")).map(|node| node.place);
         return Err(Wrong::at(place.unwrap_or_default(), "a run of no time"));
     }
+    if run.measure_from.is_some_and(|from| run.horizon <= from) {
+        let place = fields.and_then(|fields| fields.node("measure_from")).map(|node| node.place);
+        let claim = format!("expected a time before the horizon, {} s", run.horizon);
+        return Err(Wrong::at(place.unwrap_or_default(), claim));
+    }
     Ok(run)
 }
 

@@ -8,6 +8,7 @@
 use super::complaint::{Place, Sources};
 use super::model::{Placed, Scenario};
 use super::settings::find;
+use super::source::SET;
 use super::tree::{Node, Table};
 use super::vocabulary::Vocabulary;
 use crate::engine::config::{Zero, parse_span};
@@ -40,6 +41,13 @@ pub struct Said {
     pub at: Spot,
     /// Whether it counts; else another place overrules it.
     pub counts: bool,
+}
+
+impl Said {
+    /// Whether it comes from the command line.
+    pub fn is_set(&self) -> bool {
+        self.at.file == SET
+    }
 }
 
 impl Sources {
@@ -106,11 +114,24 @@ impl Scenario {
     /// # Panics
     /// No row has this key.
     pub fn reads(&self, process: &Placed, key: &str, words: &Vocabulary) -> Reads {
+        self.reads_for((process, process), key, words)
+    }
+
+    /// The same with the suffixes of another process, as a controller reads for its NameNode.
+    ///
+    /// # Panics
+    /// No row has this key.
+    pub fn reads_for(
+        &self,
+        (process, whom): (&Placed, &Placed),
+        key: &str,
+        words: &Vocabulary,
+    ) -> Reads {
         let rows = words.sections.iter().flat_map(|section| section.keys);
         let row = rows.into_iter().find(|row| row.name() == key);
         let row = row.unwrap_or_else(|| panic!("{key} is no key"));
         let config = self.settings.config_of(process);
-        let config = config.scoped(process.group.as_deref(), Some(&process.name));
+        let config = config.scoped(whom.group.as_deref(), Some(&whom.name));
         let (name, text, stock) = match config.said(*row) {
             Some((name, text)) => (name.to_string(), text.to_string(), false),
             None => (key.to_string(), row.stock_text(config.profile()), true),

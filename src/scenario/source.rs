@@ -239,7 +239,7 @@ fn lay_part(
 }
 
 /// At the first `=` outside double quotes.
-pub(super) fn split_set(set: &str) -> Option<(&str, &str)> {
+fn split_set(set: &str) -> Option<(&str, &str)> {
     let mut quoted = false;
     let at = set.char_indices().find_map(|(at, c)| {
         quoted ^= c == '"';

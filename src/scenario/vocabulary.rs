@@ -232,7 +232,7 @@ impl Vocabulary {
     /// What has to be set so that a design goes without the known faults of its releases; empty if
     /// it does.
     pub fn mended(&self, scenario: &Scenario) -> Vec<String> {
-        let Settings { families, family_of_role, .. } = &scenario.settings;
+        let Settings { families, overrides, family_of_role } = &scenario.settings;
         let read = scenario.topology.processes.iter().map(|one| &one.built_by);
         let sections = self.sections.iter().filter_map(|section| {
             let is_its = |role| family_of_role.get(role).is_some_and(|its| its == section.family);
@@ -241,7 +241,12 @@ impl Vocabulary {
             let is_read = read.clone().any(is_its);
             is_read.then(|| format!("config.{}.profile={:?}", section.name, mended.0))
         });
-        sections.collect()
+        let own = overrides.iter().filter_map(|(name, written)| {
+            let mut all = self.sections.iter().flat_map(|section| section.mended);
+            let (_, mended) = all.find(|(as_is, _)| Some(*as_is) == written.profile)?;
+            Some(format!("override.{name}.profile={:?}", mended.0))
+        });
+        sections.chain(own).collect()
     }
 
     /// The releases of a family.

@@ -5,8 +5,6 @@
 //! Modelled on: docs/SCENARIOS.md, "fault".
 
 use super::model::Finding;
-use super::source::split_set;
-use super::tree::{Value, read_set_value};
 use super::vocabulary::Vocabulary;
 use crate::engine::impair::Impairment;
 use crate::engine::intercept::Mishap;
@@ -251,12 +249,10 @@ fn trigger(when: &When, words: &Vocabulary) -> Fields {
 pub struct Page<'a> {
     /// In a few lines, for whoever opens the file.
     pub about: &'a str,
-    /// The scenario it was found in, as seen from the file.
-    pub include: &'a str,
-    /// What was set over it: `path=value`, as after `--set`.
-    pub sets: &'a [String],
-    /// Historic bugs that were planted.
-    pub plants: &'a [String],
+    /// The scenario it was found in, and what was set over it: an [`overlay`](super::overlay).
+    pub head: &'a str,
+    /// Whether historic bugs were planted.
+    pub is_planted: bool,
     /// All its faults.
     pub faults: &'a [Fault],
     /// What broke.
@@ -265,7 +261,7 @@ pub struct Page<'a> {
 
 /// A scenario that is read like any other, and judged by `hadr replay`.
 pub fn page(page: &Page<'_>, words: &Vocabulary) -> String {
-    let Page { about, include, sets, plants, faults, finding } = page;
+    let Page { about, head, is_planted, faults, finding } = page;
     let mut out = String::new();
     let mut line = |words: String| {
         out.push_str(&words);
@@ -274,20 +270,9 @@ pub fn page(page: &Page<'_>, words: &Vocabulary) -> String {
     for about in about.lines() {
         line(format!("# {about}").trim_end().to_string());
     }
-    line(format!("include = {}", text(include)));
-    if !plants.is_empty() {
-        let plants: Vec<String> = plants.iter().map(|plant| text(plant)).collect();
-        line(format!("plants = [{}]", plants.join(", ")));
-    }
-    for set in *sets {
-        let (path, value) = split_set(set).unwrap_or((set, ""));
-        let bare = read_set_value(0, 0, value).value;
-        let value = if let Value::Text(bare) = bare { text(&bare) } else { value.to_string() };
-        line(format!("{path} = {value}"));
-    }
-    line(format!("\n{}", tables(faults, words)));
+    line(format!("{head}\n{}", tables(faults, words)));
     // A planted bug is to be found; any other is to be mended.
-    let verdict = if plants.is_empty() { "passed" } else { "violated" };
+    let verdict = if *is_planted { "violated" } else { "passed" };
     line(format!("[expect]\nseeds = 1\nverdict = \"{verdict}\"\n\n[finding]"));
     line(format!("property = {}", text(&finding.property)));
     line(format!("seed = {}", finding.seed));

@@ -56,6 +56,7 @@ const CASES: &[(&str, Case)] = &[
         "fencing/unreadable",
         Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"sshfence shell(/bin/true)\""]),
     ),
+    ("fencing/always-fails", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=shell(/bin/false)"])),
     ("fencing/ssh-alone", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=sshfence", KEY])),
     ("fencing/ssh-without-key", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=sshfence"])),
     ("fencing/shared-directory-unfenced", Set(NFS, &[])),
@@ -392,6 +393,33 @@ fn nothing_false_is_said_of_the_built_in_designs() {
         }
     }
     expect_file!["golden/weak-points.txt"].assert_eq(&page);
+}
+
+#[test]
+fn controllers_need_a_list_of_servers_which_may_be_their_nameservices_own() {
+    let registry = Arc::new(Registry::builtin());
+    let (id, words) = ("failover/zookeeper-unreachable", Vocabulary::of(&registry));
+    assert_eq!(proved(id, &Lines(&["!ha.zookeeper.quorum"]), &registry, &words), None);
+    let own = Lines(&["!ha.zookeeper.quorum", "ha.zookeeper.quorum.ns1 = z1:2181,z2:2181,z3:2181"]);
+    assert_eq!(proved(id, &own, &registry, &words), Some(format!("{id}: not found")));
+}
+
+#[test]
+fn a_method_that_always_fails_is_no_fallback() {
+    let registry = Arc::new(Registry::builtin());
+    let case = Set(BASE, &[r#"config.hdfs.dfs.ha.fencing.methods="sshfence\nshell(false)""#, KEY]);
+    assert_eq!(proved("fencing/ssh-alone", &case, &registry, &Vocabulary::of(&registry)), None);
+}
+
+#[test]
+fn what_only_the_controllers_are_told_is_found_and_mended_there() {
+    let registry = Arc::new(Registry::builtin());
+    let words = Vocabulary::of(&registry);
+    let case = Set(BASE, &["override.zkfc.dfs.ha.fencing.methods=sshfence", KEY]);
+    assert_eq!(proved("fencing/ssh-alone", &case, &registry, &words), None);
+    let case = Set(BASE, &["override.nn1.dfs.ha.fencing.methods=sshfence", KEY]);
+    let unheard = proved("fencing/ssh-alone", &case, &registry, &words);
+    assert_eq!(unheard.as_deref(), Some("fencing/ssh-alone: not found"));
 }
 
 /// Without a fencing method nobody is ever served: a wiped disk adds nothing to that.

@@ -48,8 +48,10 @@ impl Folder {
     }
 
     pub(super) fn file(&self, name: &str, text: &str) -> String {
-        std::fs::write(self.path(name), text).expect("it can be written");
-        self.path(name).to_string_lossy().into_owned()
+        let path = self.path(name);
+        std::fs::create_dir_all(path.parent().expect("it lies here")).expect("it can be made");
+        std::fs::write(&path, text).expect("it can be written");
+        path.to_string_lossy().into_owned()
     }
 
     pub(super) fn read(&self, name: &str) -> String {

@@ -17,6 +17,7 @@ use hadr::faults::{End, Fault, Group, Kind};
 use hadr::oracle::Violation;
 use hadr::runner::{Session, Watch};
 use hadr::scenario::model::Finding;
+use hadr::scenario::overlay::overlay;
 use hadr::scenario::written::Page;
 use hadr::scenario::{Document, Scenario, Vocabulary, load, written};
 use hadr::systems::Registry;
@@ -171,17 +172,18 @@ fn what_is_drawn_can_be_written_and_read() {
 #[test]
 fn a_stored_finding_repeats_what_was_set_over_its_scenario() {
     let design = Design::of("hdfs-ha");
-    let sets = ["run.horizon=7m", "config.hdfs.dfs.ha.log-roll.period=5s", "run.jitter=\"0s\""];
+    let sets = ["run.horizon=7m", "config.hdfs.dfs.ha.log-roll.period=5s", "workload.1.clients=3"];
     let sets = sets.map(str::to_string);
     let finding = Finding { property: "role/calm".to_string(), ..Finding::default() };
-    let (about, include, plants, faults) = ("", design.file.as_str(), &[], &[]);
-    let page = Page { about, include, sets: &sets, plants, faults, finding: &finding };
+    let head = overlay((&design.file, &design.file), &sets, &Disk).expect("it can be read");
+    let page = Page { about: "", head: &head, is_planted: false, faults: &[], finding: &finding };
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("finding.toml").display().to_string();
     std::fs::write(&file, written::page(&page, &design.words)).expect("there is room");
     let stored = Design { file, ..Design::of("hdfs-ha") }.with(&[]);
     let set = design.with(&sets);
     assert_eq!((stored.run, &stored.settings), (set.run, &set.settings));
+    assert_eq!(format!("{:?}", stored.loads), format!("{:?}", set.loads));
 }
 
 /// A branch of a warm run and the whole run from its file are one and the same, as far as the
@@ -230,6 +232,8 @@ fn the_known_faults_of_a_release_can_be_left_out() {
     assert_eq!(without, ["config.zookeeper.profile=\"zookeeper-3.9\""], "and nothing of HDFS");
     let sets: Vec<String> = released.into_iter().chain(without).collect();
     assert_eq!(mended(&zookeeper, &sets), [""; 0]);
+    let upgrading = ["override.zk2.profile=zookeeper-3.8".to_string()];
+    assert_eq!(mended(&zookeeper, &upgrading), ["override.zk2.profile=\"zookeeper-3.9\""]);
 
     let file = format!("{}/scenarios/cases/at-rest.toml", env!("CARGO_MANIFEST_DIR"));
     let released = Design { file, ..Design::of("hdfs-ha") };

@@ -39,6 +39,22 @@ fn a_search_that_could_see_nothing_is_inconclusive() {
     assert_eq!(search(&used, &["--runs", "0"]).0, 2);
 }
 
+#[test]
+fn a_run_that_a_search_gave_up_is_kept_and_judged_to_its_end() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}[run]\nwarm_up = \"3s\""));
+    let out = folder.path("out").to_string_lossy().into_owned();
+    let busy = "workload.0.rate=200/s";
+    let (text, told, _) = outcome(&["fuzz", &design, "--runs", "16", "--set", busy, "--out", &out]);
+    let kept = std::fs::read_dir(folder.path("out/given-up")).expect("it was made");
+    let mut kept: Vec<_> = kept.map(|file| file.expect("its name").path()).collect();
+    kept.sort();
+    assert!(text.contains(&format!("\n{} of them went in circles", kept.len())), "{text}");
+    assert!(told.contains(&format!("hadr replay {out}/given-up")), "{told}");
+    let (text, _, status) = outcome(&["replay", &kept[0].to_string_lossy()]);
+    assert!(status == 0 && text.contains("model/runs-to-its-end holds"), "{text}");
+}
+
 /// With the stock horizon a run ended before anything was overdue.
 #[test]
 fn a_search_finds_what_never_comes_back_and_a_replay_says_what_became_of_it() {
@@ -225,4 +241,164 @@ fn what_is_written_spares_links_and_neighbours() {
     }
     assert!(link.is_symlink() && folder.read("target.txt") == folder.read("plain.txt"));
     assert_eq!(folder.read("plain.part"), "mine");
+}
+
+const KILL: &str =
+    "[[fault]]\nkind = \"kill\"\ntarget = \"zk-leader\"\nat = \"1s\"\nfor = \"5s\"\n";
+const BRIEF: &str =
+    "run = { warm_up = \"5s\", horizon = \"2m\", jitter = \"0s\", stability = \"5s\" }\n";
+
+#[test]
+fn files_of_one_name_are_not_taken_for_each_other() {
+    let folder = Folder::new();
+    let (design, out) = (format!("{BRIEF}{ENSEMBLE}{WRITER}"), folder.path("out"));
+    let (out, junit) = (&*out.to_string_lossy(), folder.file("junit.xml", ""));
+    let (old, kill) = (folder.file("old/mine.toml", &design), folder.file("a/blow.toml", KILL));
+    let compare =
+        |more: &[&str]| outcome(&[&["compare", "--runs", "6", "--out", out], more].concat());
+
+    let stop = folder.file("b/blow.toml", &KILL.replace("kill", "stop").replace("5s", "30s"));
+    let gate = ["--baseline", &old, "--fail-if-worse", "rto_p50"];
+    assert_eq!(
+        compare(&[&[&*old, &kill, &stop], &gate[..]].concat()).2,
+        0,
+        "it is its own baseline"
+    );
+    let slow = folder.file("baseline.toml", &design.replace("db.auto", "tickTime = 4000\ndb.auto"));
+    assert_eq!(compare(&[&[&*old, &slow, &stop], &gate[..]].concat()).2, 1);
+
+    let new = folder.file("new/mine.toml", &format!("objectives = [\"rto < 1s\"]\n{design}"));
+    assert_eq!(compare(&[&old, &new, &stop, "--junit", &junit]).2, 1);
+    assert!(folder.read("junit.xml").contains("<failure"));
+    assert_eq!(outcome(&["compare", &new, &stop, "--runs", "0"]).2, 2);
+}
+
+#[test]
+fn faults_that_are_set_strike_or_are_refused() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{BRIEF}{ENSEMBLE}{WRITER}"));
+    let (kill, out) = (folder.file("kill.toml", KILL), folder.path("out"));
+    let out = out.to_string_lossy();
+    let stop = r#"fault=[{ kind = "stop", target = "zk-leader", at = "1s", for = "5s" }]"#;
+    let (text, ..) = outcome(&["run", &design, "--under", &kill, "--set", stop]);
+    assert!(text.contains("is stopped") && !text.contains("is killed"), "{text}");
+    let compare =
+        |set| outcome(&["compare", &design, "--runs", "1", "--set", set, "--out", &out]).2;
+    assert_eq!([compare(stop), compare("fault.7.at=1s")], [0, 2]);
+
+    let sweep =
+        |over| outcome(&["sweep", &design, &kill, "--runs", "1", "--over", over, "--out", &out]);
+    assert_eq!(sweep("fault.0.at=1s,2s").2, 0);
+    let (text, _, status) = sweep("fault.0.at=1s,2h");
+    assert!(status == 3 && text.contains("2h: in 1 runs no fault struck"), "{text}");
+}
+
+#[test]
+fn a_finding_is_judged_by_its_own_plants_and_by_no_objective() {
+    let folder = Folder::new();
+    let fuzzed = format!("{}/scenarios/fuzz/zookeeper.toml", env!("CARGO_MANIFEST_DIR"));
+    let own = "plants = [\"ZOOKEEPER-1208\"]\nobjectives = [\"rto < 1ms\"]";
+    let design = folder.file("design.toml", &format!("include = {fuzzed:?}\n{own}"));
+    let out = folder.path("what was found").to_string_lossy().into_owned();
+    let (_, told, status) = outcome(&["fuzz", &design, "--runs", "16", "--quiet", "--out", &out]);
+    assert!(status == 1 && told.contains(&format!("hadr replay '{out}/")), "{told}");
+    assert_eq!(outcome(&["replay", &out]).2, 0, "a planted bug is expected to show");
+    let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
+    let finding = folder.read(&file.expect("its name").path().to_string_lossy());
+    assert!(finding.contains("objectives = []"), "{finding}");
+}
+
+/// Status and all that is printed of a command over the ensemble, with more in its file.
+fn of_ensemble(more: &str, command: &[&str]) -> (i32, String) {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{BRIEF}{more}\n{ENSEMBLE}{WRITER}"));
+    let out = folder.path("out").to_string_lossy().into_owned();
+    let out: &[&str] = if command[0] == "replay" { &[] } else { &["--out", &out] };
+    let (text, told, status) = outcome(&[&[command[0], &design], &command[1..], out].concat());
+    (status, text + &told)
+}
+
+#[test]
+fn a_fault_at_the_horizon_does_not_pass_for_harmless() {
+    let dark = |at| {
+        let fault = format!(
+            r#"{{ kind = "silence", target = "zookeeper", at = "{at}", until = "never" }}"#
+        );
+        format!("objectives = [\"rto < 1s\"]\nfault = [{fault}]")
+    };
+    for (at, why) in [("119999ms", "too soon after"), ("120500ms", "after the run's end")] {
+        let (status, text) = of_ensemble(&dark(at), &["run"]);
+        assert!(status == 3 && text.contains(why), "{text}");
+        assert_eq!(of_ensemble(&dark(at), &["compare", "--runs", "1"]).0, 3);
+    }
+    assert_eq!(of_ensemble("", &["run", "--set", "run.measure_from=1h"]).0, 2);
+    assert_eq!(of_ensemble("", &["run", "--lineage", "999999999:1"]).0, 2);
+}
+
+#[test]
+fn lost_writes_are_those_of_every_service_and_a_missing_service_keeps_no_objective() {
+    let folder = Folder::new();
+    let design = r#"include = "builtin/architectures/stock-qjm.toml"
+        objectives = ["lost_acked = 0"]
+        workload = [{ service = "hdfs-meta-read", clients = 1, rate = "1/s" },
+                    { service = "hdfs-meta-write", clients = 1, rate = "1/s" }]
+        fault = [{ kind = "restore", target = "journalnode", taken = "5s", at = "30s" },
+                 { kind = "restore", target = "namenode", taken = "5s", at = "30s" }]"#;
+    let (text, ..) = outcome(&["run", &folder.file("design.toml", design)]);
+    assert!(text.contains("lost_acked = 0: it was "), "{text}");
+    assert_eq!(of_ensemble(r#"objectives = ["kudu-upsert.split_brain = 0"]"#, &["run"]).0, 3);
+}
+
+#[test]
+fn a_delay_of_messages_ends_when_its_trigger_is_overdue() {
+    let folder = Folder::new();
+    let late = r#"fault = [{ kind = "message-late", target = "active-namenode", by = "5s",
+        at = "1s", message = "QJournalProtocol.journal",
+        until = { note = "zkfc/fenced", before = "10s" } }]"#;
+    let design = format!("{}/scenarios/fuzz/hdfs-ha.toml", env!("CARGO_MANIFEST_DIR"));
+    let design =
+        folder.file("late.toml", &format!("include = {design:?}\nrun.jitter = \"0s\"\n{late}"));
+    let (json, ..) = outcome(&["run", &design, "--format", "json"]);
+    let record: serde_json::Value = serde_json::from_str(&json).expect("it is JSON");
+    assert_eq!(record["faults"][0]["until_s"].as_f64(), Some(40.0), "{}", record["faults"]);
+}
+
+#[test]
+fn what_a_file_expects_is_judged_and_what_nobody_reads_is_told() {
+    let expects = |verdict| format!("expect = {{ seeds = 2, verdict = \"{verdict}\" }}");
+    assert_eq!(of_ensemble(&expects("passed"), &["replay"]).0, 0);
+    assert_eq!(of_ensemble(&expects("violated"), &["replay"]).0, 1);
+    assert_eq!(of_ensemble("", &["replay"]).0, 2);
+    let (status, text) = of_ensemble("config.hdfs.dfs.nonsense = 1", &["run"]);
+    assert!(status == 0 && text.contains("design.toml:2: dfs.nonsense"), "{text}");
+}
+
+#[test]
+fn years_that_could_see_nothing_are_refused() {
+    let design = "builtin/architectures/stock-qjm.toml";
+    for (set, why) in [
+        ("run.jitter=1h", "unseen"),
+        ("config.hdfs.dfs.ha.automatic-failover.enabled=false", "though nothing fails"),
+    ] {
+        let (_, told, status) = outcome(&["years", design, "--runs", "2", "--set", set]);
+        assert!(status == 2 && told.contains(why), "{told}");
+    }
+}
+
+#[test]
+fn an_import_says_what_its_scenario_has_mended_and_a_check_hears_what_is_set() {
+    let (folder, key) = (Folder::new(), "ha.zookeeper.session-timeout.ms");
+    let lines = [("fs.defaultFS", "hdfs://h1:8020"), (key, "10s")];
+    let lines = lines.map(|(key, value)| {
+        format!("<property><name>{key}</name><value>{value}</value></property>")
+    });
+    let site =
+        folder.file("site.xml", &format!("<configuration>{}</configuration>", lines.concat()));
+    let (_, told, status) = outcome(&["import", "--hdfs-site", &site]);
+    assert!(
+        status == 0 && told.contains("lethal: ") && told.contains("keys/not-a-number"),
+        "{told}"
+    );
+    let check = |more: &[&str]| outcome(&[&["check", "--hdfs-site", &site], more].concat()).2;
+    assert_eq!([check(&[]), check(&["--set", &format!("config.hdfs.{key}=10000")])], [1, 0]);
 }

@@ -34,6 +34,8 @@ const BRANCHES: u64 = 32;
 const FUTURES: u64 = 16;
 /// One branch in so many parts at a step that few runs take.
 const AT_A_STEP: u64 = 3;
+/// Of the runs that it gives up, a search keeps the first so many.
+const CIRCLING_MAX: usize = 16;
 
 /// What is searched, and how.
 pub struct Search<'a> {
@@ -83,6 +85,15 @@ pub struct Aborted {
     pub panicked: Panicked,
 }
 
+/// A run that was given up for too many events: nobody knows whether it would have come to rest.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Circling {
+    /// Its seed.
+    pub seed: u64,
+    /// Its faults, but for the last act.
+    pub plan: Vec<Fault>,
+}
+
 /// What a search saw.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Searched {
@@ -92,6 +103,8 @@ pub struct Searched {
     pub events: u64,
     /// Runs that were given up, since they had too many.
     pub given_up: u64,
+    /// The first of them in each leg that was run here.
+    pub circling: Vec<Circling>,
     /// Simulated time in them.
     pub simulated: SimDuration,
     /// Different features of behaviour; of several legs, the most that one saw.
@@ -322,6 +335,9 @@ impl Search<'_> {
             return; // nobody goes on from there
         }
         if judged.given_up {
+            if searched.circling.len() < CIRCLING_MAX {
+                searched.circling.push(Circling { seed, plan });
+            }
             return;
         }
         let struck = judged.fates_of(&plan).filter(|of| matches!(of.0.fate, Fate::Struck { .. }));

@@ -78,6 +78,9 @@ impl Design {
         let (words, registry) = (Vocabulary::of(&registry), Arc::new(registry));
         let (file, plants, folder) = (file.to_string(), plants.to_vec(), folder.to_path_buf());
         let mut design = Design { file, set, plants, registry, words, reproduce, folder };
+        if design.plants.is_empty() {
+            design.plants = design.as_written()?.plants.clone();
+        }
         let is_set = design.set.sets.iter().any(|set| set.starts_with(HORIZON));
         if !is_set && design.read(&[])?.run.horizon < HORIZON_MIN {
             design.set.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
@@ -107,10 +110,12 @@ impl Design {
         all.sets.push("run.jitter=0s".to_string());
         all.sets.extend(sets.iter().cloned());
         let scenario = read_scenario(&self.file, &all, &self.words)?;
-        match self.plants.is_empty() {
-            true => Ok((*scenario).clone()),
-            false => Ok(Scenario { plants: self.plants.clone(), ..(*scenario).clone() }),
-        }
+        Ok(Scenario { plants: self.plants.clone(), ..(*scenario).clone() })
+    }
+
+    /// With the plants that its file names.
+    pub(super) fn as_written(&self) -> Result<Arc<Scenario>, Failure> {
+        read_scenario(&self.file, &self.set, &self.words)
     }
 
     /// What its releases are known to do wrong is left out from now on.
@@ -172,6 +177,7 @@ impl Design {
             } else {
                 let leg = self.leg(nth, how, pool)?;
                 searched.add(&Leg::of(&leg), leg.found);
+                searched.circling.extend(leg.circling);
             }
             if pool.stop.load(Ordering::Relaxed) || how.first && !searched.found.is_empty() {
                 break;

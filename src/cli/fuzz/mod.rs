@@ -21,11 +21,11 @@ use self::design::{Design, LEG_RUNS, Manner};
 use self::store::Stored;
 use super::campaign::stopped_by_user;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, complain, quoted};
+use super::common::{Format, OutputArgs, SetArgs, complain, quoted, replay_of};
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, lines};
 use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Found, Searched};
+use crate::campaign::fuzz::{Circling, Found, Searched};
 use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
@@ -41,7 +41,8 @@ use crate::systems::Registry;
 /// property is made as small as it can be. Each finding becomes a scenario file that `hadr replay`
 /// judges again: keep it beside your tests, as many folders deep as it was written. Runs are
 /// watched for 25 minutes at least, so that what never comes back is seen. The plan of a run that
-/// panics is written likewise, as it is.
+/// panics is written likewise, as it is; and under given-up/ those of runs that were ended for too
+/// many events, the first sixteen of each leg: `hadr replay` follows them to their ends.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]
@@ -96,7 +97,8 @@ pub(super) struct FuzzArgs {
 
     /// Plant each historic bug in turn whose name begins so, and tell how soon it is found:
     /// `--score HDFS,HADOOP`. What was searched before, with these models, is not searched again
-    #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = "Search")]
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = "Search",
+          conflicts_with_all = ["plants", "junit", "sarif", "format"])]
     score: Vec<String>,
 
     /// Of `--score`, only the bugs that are taken to be so hard to find: `F0,F1`
@@ -129,9 +131,9 @@ pub(super) struct FuzzArgs {
 }
 
 /// What is said of a finding that is no news.
-const KNOWN: &str = "  It comes with the release, not with your settings: without the faults that \
-                     are known of it (docs/FINDINGS.md)\n  nothing of the kind happens here. \
-                     --past-known looks for what is behind them.";
+const KNOWN: &str = "  It seems to come with the release, not with your settings: without the \
+                     faults that are known of it\n  (docs/FINDINGS.md) this plan breaks nothing \
+                     of the kind. --past-known looks for what is behind them.";
 
 /// How deep a sweep goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -200,9 +202,10 @@ impl FuzzArgs {
             let leg = design.leg(nth, self.manner(), pool)?;
             let (counts, known) = (Leg::of(&leg), searched.found.len());
             searched.add(&counts, leg.found);
+            self.keep_circling(&design, &leg.circling)?;
             for found in &searched.found[known..] {
                 let (path, broken) = (self.store(&design, found)?.path, &found.violation);
-                let replay = quoted(&["hadr".into(), "replay".into(), path.display().to_string()]);
+                let replay = replay_of(&path);
                 complain(&format!("{}: {}\n  {replay}", broken.property, broken.claim));
             }
             if pool.stop.load(Ordering::Relaxed) {
@@ -217,6 +220,13 @@ impl FuzzArgs {
     fn store(&self, design: &Design, found: &Found) -> Result<Stored, Failure> {
         let never = AtomicBool::new(false);
         design.store(found, &Pool { jobs: self.jobs, progress: &|_| {}, stop: &never })
+    }
+
+    fn keep_circling(&self, design: &Design, all: &[Circling]) -> Outcome {
+        if let Some(kept) = design.store_circling(all)?.filter(|_| !self.output.style.quiet) {
+            complain(&kept);
+        }
+        Ok(())
     }
 
     fn manner(&self) -> Manner {
@@ -236,6 +246,10 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let mut design = Design::open(scenario, &args.plants, registry, (args.reproduce(), &args.out))?;
     if !design.read(&[])?.objectives.is_empty() && !args.output.style.quiet {
         complain("a search judges properties; `hadr compare` judges the scenario's objectives");
+    }
+    let is_unguided = args.swarm || args.sweep.is_some();
+    if is_unguided && !design.read(&[])?.is_architecture() && !args.output.style.quiet {
+        complain("--swarm and --sweep leave the scenario's own faults out; `hadr run` runs those");
     }
     if args.past_known {
         design.leave_out_known()?;
@@ -279,6 +293,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             args.output.print(&report::pretty(&report::fuzz_json::searched(&searched, &files)));
         }
     }
+    args.keep_circling(&design, &searched.circling)?;
     if !searched.found.is_empty() {
         let scenario = design.read(&[])?;
         let told = searched.found.iter().zip(&stored).map(|of| told(&design, &scenario, of));
@@ -316,7 +331,7 @@ fn told(design: &Design, scenario: &Scenario, (found, stored): (&Found, &Stored)
         line,
         property: Some(found.violation.property.to_string()),
         claim: found.violation.claim.clone(),
-        reproduce: format!("hadr replay {}", stored.path.display()),
+        reproduce: replay_of(&stored.path),
         fingerprint: report::run_json::hex(stored.record.history_digest),
     }
 }

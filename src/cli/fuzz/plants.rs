@@ -44,10 +44,12 @@ pub(super) fn score(
         design.plants = vec![plant.name.to_string()];
         let hash = design.calm(&[])?.hash;
         for root in (0..roots).map(|nth| how.root.wrapping_add(nth)) {
-            let key = format!("{} {root} {} {hash:016x} {models}", plant.name, how.runs);
+            let key = format!("{} {:?} {hash:016x} {models}", plant.name, Manner { root, ..how });
             if !known.contains_key(&key) {
                 let hunt = hunt(design, Manner { root, ..how }, pool)?;
                 if pool.stop.load(Ordering::Relaxed) {
+                    let name = plant.name;
+                    complain(&format!("stopped at {name}, root {root}; the same command goes on"));
                     return Err(Failure::Status(3)); // it says nothing of the plant
                 }
                 complain(&format!("{} under root {root}: {hunt}", plant.name));

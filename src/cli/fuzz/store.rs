@@ -6,12 +6,13 @@
 
 use std::path::{Path, PathBuf};
 
-use super::super::common::{complain, quoted, write_file};
+use super::super::common::{complain, replay_of, write_file};
+use super::super::files::Disk;
 use super::super::which::WhichRun;
 use super::super::{Failure, compare};
 use super::design::Design;
 use crate::campaign::finding::Workbench;
-use crate::campaign::fuzz::{Aborted, Found};
+use crate::campaign::fuzz::{Aborted, Circling, Found};
 use crate::campaign::pool::Pool;
 use crate::campaign::shrink::{Case, Shrunk};
 use crate::engine::digest::hash;
@@ -19,10 +20,16 @@ use crate::faults::draw::looked_after;
 use crate::report::run_json::hex;
 use crate::runner::{Record, Watch};
 use crate::scenario::model::Finding;
+use crate::scenario::overlay::overlay;
 use crate::scenario::written;
 
 /// What a run breaks that panics, or whose program fails.
 const RUNS_TO_ITS_END: &str = "model/runs-to-its-end";
+/// The folder among the findings for runs that were given up.
+const GIVEN_UP: &str = "given-up";
+
+/// Other rules move every event: one run in which a plan breaks nothing may be luck.
+const SEEDS_MENDED: u64 = 8;
 
 /// A finding that was stored.
 pub(super) struct Stored {
@@ -30,7 +37,7 @@ pub(super) struct Stored {
     pub(super) shrunk: Shrunk,
     /// The run that the file tells of.
     pub(super) record: Record,
-    /// Whether nothing of the kind happens without the known faults of the releases.
+    /// Whether its plan seems to break nothing of the kind without the releases' known faults.
     pub(super) is_known: bool,
 }
 
@@ -45,9 +52,7 @@ impl Design {
 
     /// Writes a case as a scenario; `told`: what happens in it, and which run found it.
     fn write(&self, case: &Case, finding: &Finding, told: [&str; 2]) -> Result<PathBuf, Failure> {
-        // Its faults stand in the file as such.
-        let is_other = |set: &&String| !set.starts_with("fault");
-        let mut sets: Vec<String> = self.set.sets.iter().filter(is_other).cloned().collect();
+        let mut sets = self.set.sets.clone();
         sets.push("run.jitter=\"0s\"".to_string());
         sets.extend(case.sets.iter().cloned());
         let mut faults = self.calm(&[])?.faults.clone();
@@ -60,18 +65,23 @@ impl Design {
         let way = hash(way.as_bytes()) >> 40;
         let path = self.folder.join(format!("{}-{way:06x}.toml", property.replace('/', "-")));
         let about = format!(
-            "{property}: {claim}\nFound by {run} of: {}\nJudge it again: hadr replay {}",
+            "{property}: {claim}\nFound by {run} of: {}\nJudge it again: {}",
             self.reproduce,
-            path.display(),
+            replay_of(&path),
         );
-        let page = written::Page {
-            about: &about,
-            include: &seen_from(&self.folder, Path::new(&self.file)),
-            sets: &sets,
-            plants: &self.plants,
-            faults: &faults,
-            finding,
-        };
+        let is_planted = !self.plants.is_empty();
+        let design = self.as_written()?;
+        if design.plants != self.plants {
+            let plants: Vec<_> = self.plants.iter().map(|plant| written::text(plant)).collect();
+            sets.push(format!("plants=[{}]", plants.join(", ")));
+        }
+        // They are meant for the design's own faults, not for drawn ones.
+        sets.extend((!design.objectives.is_empty()).then(|| "objectives=[]".to_string()));
+        let include = seen_from(&self.folder, Path::new(&self.file));
+        let head = overlay((&self.file, &include), &sets, &Disk)
+            .map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
+        let page =
+            written::Page { about: &about, head: &head, is_planted, faults: &faults, finding };
         write_file(&path, written::page(&page, &self.words))?;
         Ok(path)
     }
@@ -89,10 +99,26 @@ impl Design {
         let case = Case { sets: Vec::new(), plan: plan.clone() };
         let told = [panicked.message.as_str(), "a run"];
         let reproduce = match design.write(&case, &self.finding(RUNS_TO_ITS_END, *seed), told) {
-            Ok(path) => quoted(&["hadr".into(), "replay".into(), path.display().to_string()]),
+            Ok(path) => replay_of(&path),
             Err(_) => self.reproduce.clone(), // the panic is the news, not the folder
         };
         Failure::of_run(panicked, reproduce)
+    }
+
+    /// Writes the plans of runs that were given up, as they are, and says where. Not so under a
+    /// plant: such a file would have to expect a violation, and none is known.
+    pub(super) fn store_circling(&self, all: &[Circling]) -> Result<Option<String>, Failure> {
+        if all.is_empty() || !self.plants.is_empty() {
+            return Ok(None);
+        }
+        let design = Design { folder: self.folder.join(GIVEN_UP), ..self.clone() };
+        for Circling { seed, plan } in all {
+            let case = Case { sets: Vec::new(), plan: plan.clone() };
+            let told = ["a search gave it up for too many events", "a run"];
+            design.write(&case, &self.finding(RUNS_TO_ITS_END, *seed), told)?;
+        }
+        let replay = replay_of(&design.folder);
+        Ok(Some(format!("runs that were given up, {} kept, are judged by: {replay}", all.len())))
     }
 
     /// Shrinks a finding and writes it.
@@ -115,8 +141,12 @@ impl Design {
             complain(&format!("{}: the stored run does not show it", path.display()));
         }
         which.set.sets = self.words.mended(&*self.calm(&[])?);
-        let is_known = !which.set.sets.is_empty()
-            && !breaks(&which.simulate((*self.registry).clone(), Watch::default())?.record);
+        let mut is_known = breaks(&record) && self.plants.is_empty() && !which.set.sets.is_empty();
+        for nth in 0..SEEDS_MENDED {
+            which.seed = Some(found.seed.wrapping_add(nth));
+            let mended = || which.simulate((*self.registry).clone(), Watch::default());
+            is_known = is_known && !breaks(&mended()?.record);
+        }
         Ok(Stored { path, shrunk, record, is_known })
     }
 }

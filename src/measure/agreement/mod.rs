@@ -5,7 +5,7 @@
 //! smallest difference, so spans that are near enough to act on agree as well: medians within 5 %
 //! or 0.15 s, whichever is larger, and no measured value outside the simulated range by more than
 //! that. An *outcome* (recovered or not) agrees unless Fisher's test gives it less than 1 %.
-//! Agreement of fewer than five measured runs proves little: it is left open.
+//! Agreement of fewer than five runs, on either side, proves little: it is left open.
 //!
 //! Here: the two kinds of row, the rule for the whole table.
 //! Never here: where the values come from; printing.
@@ -25,7 +25,7 @@ pub use smirnov::{Distance, smirnov};
 const LEVEL_SPANS: f64 = 0.05;
 /// An outcome that chance explains less often is rejected.
 const LEVEL_OUTCOMES: f64 = 0.01;
-/// Fewer measured runs can refute, but not confirm.
+/// Fewer runs can refute, but not confirm.
 const RUNS_MIN: usize = 5;
 /// Spans that are so near are equal to whoever acts on them.
 const NEAR: SimDuration = SimDuration::from_millis(150);
@@ -84,6 +84,12 @@ impl Spans {
         [0, 50, 500, 950, 1_000].map(|level| at(&self.simulated, level))
     }
 
+    /// Whether all of one side lie below all of the other.
+    fn are_apart(&self) -> bool {
+        self.measured.last() < self.simulated.first()
+            || self.simulated.last() < self.measured.first()
+    }
+
     fn near(&self) -> bool {
         let [real_least, real, real_most] = self.measured_at();
         let [least, _, here, _, most] = self.simulated_at();
@@ -113,7 +119,7 @@ pub fn judge_outcome(measured: Count, simulated: Count) -> (f64, Match) {
     let p = fisher(measured, simulated);
     let verdict = match () {
         () if p < LEVEL_OUTCOMES => Match::Disagrees,
-        () if measured.of < RUNS_MIN as u64 => Match::Open,
+        () if measured.of.min(simulated.of) < RUNS_MIN as u64 => Match::Open,
         () => Match::Agrees,
     };
     (p, verdict)
@@ -125,7 +131,9 @@ pub fn judge_spans(table: &[&Spans]) -> Vec<Match> {
     let rejected = holm(&probabilities, LEVEL_SPANS);
     let verdict = |(spans, rejected): (&&Spans, bool)| match () {
         () if rejected && !spans.near() => Match::Disagrees,
-        () if spans.measured.len() < RUNS_MIN => Match::Open,
+        () if spans.measured.len().min(spans.simulated.len()) < RUNS_MIN => Match::Open,
+        // In a long table not even that is beyond chance, if both samples are small.
+        () if spans.are_apart() && !spans.near() => Match::Open,
         () if rejected => Match::Near,
         () => Match::Agrees,
     };
@@ -179,6 +187,15 @@ mod tests {
             let expected: Vec<bool> = (0..n).map(falls).collect();
             assert_eq!(holm(&probabilities, 0.05), expected, "{probabilities:?}");
         }
+    }
+
+    #[test]
+    fn what_a_test_cannot_refute_for_want_of_runs_is_not_confirmed() {
+        let measured = [500_000, 600_000, 700_000, 800_000, 900_000];
+        assert_eq!(judge_spans(&[&spans(&measured, 1_400..1_402)]), [Match::Open]);
+        let apart = spans(&measured, 1_400..1_405);
+        assert_eq!(judge_spans(&[&apart]), [Match::Disagrees]);
+        assert_eq!(judge_spans(&[&apart; 20]), [Match::Open; 20]);
     }
 
     #[test]

@@ -345,17 +345,21 @@ impl Injuries {
                 let due = now + *span;
                 self.put(due, Action::Heal(index));
             }
-            (End::On(when), _) => {
-                if let Some(before) = when.window.before {
-                    let due = (self.zero + before).max(now);
-                    self.put(due, Action::Heal(index));
-                }
-                self.arm(index, Edge::Heal, world, targets);
-            }
+            (End::On(_), _) => self.await_end(index, world, targets),
             (End::Never | End::Tolerated, _) => state.over = true,
             (End::Act, Kind::Restart { .. }) => {}
             (End::Act, _) => (state.until, state.over) = (Some(now), true),
         }
+    }
+
+    /// Of a fault that something ends, or else the end of that trigger's window.
+    fn await_end(&mut self, index: usize, world: &mut World, targets: &Targets<'_>) {
+        if let End::On(when) = &self.states[index].fault.until
+            && let Some(before) = when.window.before
+        {
+            self.put((self.zero + before).max(world.now()), Action::Heal(index));
+        }
+        self.arm(index, Edge::Heal, world, targets);
     }
 
     /// Takes it back, from the same whom it struck.

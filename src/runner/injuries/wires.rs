@@ -4,7 +4,7 @@
 //! Never here: what a cut or a late message does to a connection (`engine::tcp`).
 //! Modelled on: Jepsen's partitions: a random node, random halves, `bridge`, `majorities-ring`.
 
-use super::{Action, Edge, Happened, Injuries};
+use super::{Action, Happened, Injuries};
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::intercept::Interception;
 use crate::engine::net::Between;
@@ -106,7 +106,7 @@ impl Injuries {
         self.states[index].ambush = Some((number, found));
         match self.states[index].fault.until {
             End::After(span) => self.put(world.now() + span, Action::Heal(index)),
-            End::On(_) => self.arm(index, Edge::Heal, world, targets),
+            End::On(_) => self.await_end(index, world, targets),
             End::Act => {
                 let patience = self.states[index].fault.give_up;
                 self.put(world.now() + patience, Action::Heal(index));

@@ -370,9 +370,22 @@ impl Deriver<'_> {
     }
 
     fn zookeeper(&mut self, servers: Option<Vec<Server>>, automatic: bool) -> Result<(), Wrong> {
-        let key = "ha.zookeeper.quorum";
+        const QUORUM: &str = "ha.zookeeper.quorum";
+        // `DFSZKFailoverController.ZKFC_CONF_KEYS`: a nameservice may have a list of its own.
+        let groups = self.cluster.groups.iter().flatten();
+        let own = groups
+            .map(|group| format!("{QUORUM}.{group}"))
+            .find(|key| self.keys.place(key).is_some());
+        let key = own.as_deref().unwrap_or(QUORUM);
         let place = self.place(key);
         let quorum = self.keys.take(key);
+        if automatic && quorum.is_none() && servers.is_some() {
+            let note = format!(
+                "{QUORUM} is in none of these files, and without it no controller starts; \
+                 imported as if it named the servers of zoo.cfg"
+            );
+            self.note(self.place("dfs.ha.automatic-failover.enabled"), &note);
+        }
         // What stands in the environment of a pod cannot be seen here.
         let elsewhere = quorum.as_deref().is_some_and(|quorum| quorum.contains("${"));
         let quorum = quorum.filter(|_| !elsewhere);

@@ -26,7 +26,7 @@ use super::settings::find;
 use super::source::{FileReader, read_text};
 use super::vocabulary::Vocabulary;
 use crate::engine::config::Key;
-use crate::systems::hdfs::fencing::methods::{Line as Method, lines as methods};
+use crate::systems::hdfs::fencing::methods::{Line as Method, always_fails, lines as methods};
 
 use cluster::{Cluster, derive};
 pub use files::Files;
@@ -306,6 +306,7 @@ impl Importer<'_> {
                 Method::Shell("/bin/true" | "true") | Method::Ssh { .. } | Method::Powershell => {
                     continue;
                 }
+                Method::Shell(command) if always_fails(command) => continue,
                 Method::Shell(command) => format!("shell({command})"),
                 Method::Class(class) => class.to_string(),
             };

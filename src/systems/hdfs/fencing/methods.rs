@@ -163,6 +163,11 @@ fn ssh_port(argument: &str) -> Option<u16> {
     }
 }
 
+/// Whether the failure of a shell command is its name.
+pub fn always_fails(command: &str) -> bool {
+    ["false", "/bin/false", "/usr/bin/false", "exit 1"].contains(&command.trim())
+}
+
 /// What the commands of an installation do. A simulator cannot run them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shells {
@@ -188,10 +193,7 @@ impl Shells {
         if let Some((_, outcome)) = self.rows.iter().find(|row| row.0 == command) {
             return *outcome;
         }
-        let ends = match command {
-            "false" | "/bin/false" | "/usr/bin/false" | "exit 1" => ShellEnd::Fails,
-            _ => ShellEnd::Succeeds,
-        };
+        let ends = if always_fails(command) { ShellEnd::Fails } else { ShellEnd::Succeeds };
         Shell { ends, after: self.span }
     }
 }
