@@ -4,7 +4,7 @@
 //! Never here: prices (`bill`), rates (`year`).
 //! Modelled on: Pareto fronts; reference: brute force over all pairs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::bill::Bill;
 use super::compare::Comparison;
@@ -12,6 +12,7 @@ use super::lead::{Lead, give_or_take};
 use super::year::{Split, Year, split_brains, years};
 use crate::engine::time::SimDuration;
 use crate::measure::quantile::beyond_max;
+use crate::runner::Record;
 
 /// One design in a mean year: the services that every design has, all together.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,6 +77,10 @@ pub struct Advice {
     pub look: String,
     /// Service and disaster, where one that was not weighed does not come back.
     pub stays_away: Vec<(String, String)>,
+    /// Disasters that others are charged with, and that did not strike it.
+    pub spared: Vec<String>,
+    /// Disasters without a rate, which weigh nothing, after which some service does not come back.
+    pub unrated: Vec<String>,
     /// Of the best: the least change of one rate under which another one is.
     pub unless: Option<Unless>,
     /// Of the best: the least lead that may be chance, or else the least.
@@ -107,6 +112,8 @@ pub struct Decision {
     pub choices: Vec<Choice>,
     /// At most one for each reason.
     pub advice: Vec<Advice>,
+    /// Services that are in no sum, since some design lacks them.
+    pub unshared: Vec<String>,
     /// Nobody has said what must hold.
     pub no_objectives: bool,
     /// Of the cell that has the fewest: what is rarer than they can show rules no design out.
@@ -216,7 +223,12 @@ pub fn decide(
         });
     }
     for at in 0..choices.len() {
-        choices[at].beaten = choices.iter().any(|other| other.beats(&choices[at]));
+        // Who does less for less is not better.
+        let own = of(&choices[at].architecture);
+        let does_as_much =
+            |other: &&Choice| own.iter().all(|year| has(&other.architecture, &year.service));
+        choices[at].beaten =
+            choices.iter().filter(does_as_much).any(|other| other.beats(&choices[at]));
     }
 
     let cells = || comparison.plan.cells.iter().zip(&comparison.records);
@@ -225,7 +237,8 @@ pub fn decide(
         let mut own = cells().filter(|(cell, _)| cell.architecture == choice.architecture);
         own.all(|(cell, records)| {
             let (missed, open) = cell.asked.of_design(records);
-            records.is_empty() || missed.is_empty() && open.is_empty()
+            let was_asked = !cell.asked.objectives.is_empty();
+            records.is_empty() || was_asked && missed.is_empty() && open.is_empty()
         })
     };
     let today = choices.iter().find(|choice| Some(choice.architecture.as_str()) == baseline);
@@ -273,11 +286,32 @@ pub fn decide(
             give_or_take: give_or_take(comparison, [&architecture, &next.architecture], &weighed),
         });
         let lead = leads.min_by_key(|lead| (!lead.may_be_chance(), lead.by));
-        Some(Advice { why, architecture, mostly, look, stays_away, unless, lead })
+        let (spared, unrated) = not_weighed(comparison, &architecture);
+        Some(Advice { why, architecture, mostly, look, stays_away, spared, unrated, unless, lead })
     });
     let advice = advice.collect();
     let runs = comparison.records.iter().map(Vec::len).filter(|runs| 0 < *runs).min()?;
-    Some(Decision { currency: currency.to_owned(), choices, advice, no_objectives, runs })
+    let unshared = years.iter().filter(|year| !everywhere(&year)).map(|year| year.service.clone());
+    let unshared = Vec::from_iter(BTreeSet::from_iter(unshared));
+    Some(Decision { currency: currency.to_owned(), choices, advice, unshared, no_objectives, runs })
+}
+
+/// What a design's year leaves out: disasters with a rate that did not strike it, and those without
+/// one after which it stays away.
+fn not_weighed(comparison: &Comparison, architecture: &str) -> (Vec<String>, Vec<String>) {
+    let cells = || comparison.plan.cells.iter().zip(&comparison.records);
+    let (mut spared, mut unrated) = (Vec::new(), Vec::new());
+    for (cell, records) in cells().filter(|(cell, _)| cell.architecture == architecture) {
+        let was_run =
+            cells().any(|(other, runs)| other.disaster == cell.disaster && !runs.is_empty());
+        let mut services = records.iter().flat_map(|record| &record.services);
+        if cell.every.is_some() && was_run && records.iter().all(Record::went_unharmed) {
+            spared.push(cell.disaster.clone());
+        } else if cell.every.is_none() && services.any(|one| one.measure.rto.censored()) {
+            unrated.push(cell.disaster.clone());
+        }
+    }
+    (spared, unrated)
 }
 
 #[cfg(test)]
@@ -339,6 +373,23 @@ mod tests {
             cell.every = None;
         }
         assert!(decide(&comparison, &commands, (&offers, today), "EUR").is_none());
+    }
+
+    #[test]
+    fn what_a_year_leaves_out_is_named_and_who_was_asked_nothing_keeps_nothing() {
+        let mut comparison = sample::comparison(2);
+        for cell in &mut comparison.plan.cells {
+            let is_rated = cell.disaster == "jn-majority-loss";
+            cell.every = is_rated.then_some(SimDuration::from_secs(31_557_600));
+            cell.asked.objectives.retain(|_| cell.architecture != "qjm-stock");
+        }
+        let of = |design| not_weighed(&comparison, design);
+        assert_eq!(of("nfs-unfenced"), (vec!["jn-majority-loss".to_owned()], vec![]));
+        assert_eq!(of("tutorial-sshfence"), (vec![], vec!["nn-host-power-loss".to_owned()]));
+        let commands = vec![String::new(); comparison.plan.cells.len()];
+        let offers = [Offer { architecture: "qjm-stock", bill: Bill::default() }];
+        let found = decide(&comparison, &commands, (&offers, None), "EUR").expect("years");
+        assert_eq!(Vec::from_iter(found.advice.iter().map(|advice| advice.why)), [Why::Best]);
     }
 
     #[test]

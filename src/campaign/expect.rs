@@ -10,7 +10,7 @@ use crate::engine::time::SimDuration;
 use crate::oracle::Verdict;
 use crate::runner::objectives::Asked;
 use crate::runner::record::Record;
-use crate::scenario::model::{Bound, ExpectedVerdict, Scenario};
+use crate::scenario::model::{Bound, ExpectedVerdict, Scenario, Statistic};
 
 /// What did not come out as the file says; empty: all did.
 pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
@@ -60,6 +60,8 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
             say(violation.claim);
         }
     }
+    let each = asked.unmeasured(records).filter(|one| one.statistic == Statistic::Each);
+    wrong.extend(each.map(|one| format!("{}: nothing was measured", one.text)));
     let (violations, gaps) = asked.of_sample(records);
     wrong.extend(violations.into_iter().map(|violation| violation.claim));
     wrong.extend(gaps.into_iter().map(|gap| gap.to_string()));

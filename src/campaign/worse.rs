@@ -70,7 +70,8 @@ pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
         for criterion in criteria {
             for (what, mut worse, mut claim) in compare(*criterion, old, cell) {
                 if let (Some(false), unharmed @ 1..) = (worse, old.unharmed + cell.unharmed) {
-                    (worse, claim) = (None, format!("in {unharmed} runs no fault struck"));
+                    (worse, claim) =
+                        (None, format!("in {unharmed} runs no fault struck, or one came too late"));
                 }
                 judged.push(Judgement {
                     criterion: *criterion,
@@ -91,7 +92,13 @@ type Compared = (String, Option<bool>, String);
 fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Compared> {
     if criterion == Criterion::SplitBrain {
         let resources = new.split_brain.iter().filter_map(|new| {
-            let old = old.split_brain.iter().find(|old| old.resource == new.resource)?;
+            let Some(old) = old.split_brain.iter().find(|old| old.resource == new.resource) else {
+                // Groups have other names in other designs.
+                let (without, of) = (new.grades[0].events, new.grades[0].of);
+                let claim =
+                    format!("{without} of {of} runs without; the baseline has no such thing");
+                return (without < of).then(|| (new.resource.clone(), None, claim));
+            };
             // Grade 0 is no split brain: fewer of those is worse.
             let (old, now) = (&old.grades[0], &new.grades[0]);
             let claim = format!(

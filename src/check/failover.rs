@@ -183,7 +183,10 @@ fn unreachable_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<
 fn unnamed_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let beside =
         design.first_of(&["fs.defaultFS"]).filter(|_| design.origin == Origin::Upstream)?;
-    if !service.automatic || design.first_of(&[QUORUM]).is_some() {
+    let is_its = |said: &Said| said.key == QUORUM;
+    let is_named = design.all_of(QUORUM).any(is_its)
+        || design.first_of(&[&service.suffixed(QUORUM)]).is_some();
+    if !service.automatic || is_named {
         return None;
     }
     let servers: Vec<&str> = service.servers.iter().map(|one| design.host(one)).collect();

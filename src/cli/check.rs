@@ -144,10 +144,15 @@ impl Subject {
         let (said, origin) = match &self.imported {
             None => (said, Origin::Scenario),
             Some((_, imported)) => {
-                // What is set takes the place of what the files say under its key.
+                // What is set for all takes the place of what the files say under its key.
                 let mut set: Vec<Said> = said.into_iter().filter(Said::is_set).collect();
                 let mut said = imported.said.clone();
-                said.retain(|written| set.iter().all(|set| set.key != written.key));
+                let overrides = || scenario.settings.overrides.values();
+                let is_for_all =
+                    |set: &&Said| overrides().all(|own| !own.keys.contains_key(&set.key));
+                said.retain(|written| {
+                    set.iter().filter(is_for_all).all(|set| set.key != written.key)
+                });
                 said.append(&mut set);
                 (said, if imported.client_only { Origin::Client } else { Origin::Upstream })
             }

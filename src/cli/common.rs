@@ -150,9 +150,9 @@ pub(super) fn read_scenario(
     }
 }
 
-/// Whether what is set is the plan of faults, or a part of it.
-pub(super) fn is_of_faults(set: &str) -> bool {
-    set.split(['.', '=']).next().is_some_and(|first| first.trim() == "fault")
+/// Whether what is set is the plan of faults, a part of it, or how often it strikes.
+pub(super) fn is_of_disaster(set: &str) -> bool {
+    set.split(['.', '=']).next().is_some_and(|first| ["fault", "every"].contains(&first.trim()))
 }
 
 /// Whether faults strike in it, beside those that bring a design up.
@@ -172,7 +172,7 @@ pub(super) fn read_half(
 ) -> Result<Document, Failure> {
     let as_written = read(path, &SetArgs::default(), words)?;
     let (design, faults) = (matches!(as_written, Document::Scenario(_)), has_faults(&as_written));
-    let applies = |set: &&String| if is_of_faults(set) { faults } else { design };
+    let applies = |set: &&String| if is_of_disaster(set) { faults } else { design };
     let sets: Vec<String> = set.sets.iter().filter(applies).cloned().collect();
     if sets.is_empty() { Ok(as_written) } else { read(path, &SetArgs { sets }, words) }
 }

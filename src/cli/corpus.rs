@@ -32,14 +32,18 @@ pub(super) fn judge(path: &str, ci: &CiArgs, registry: &Registry) -> Outcome {
         true => findings(Path::new(path))?,
         false => vec![PathBuf::from(path)],
     };
-    if files.is_empty() {
-        return Err(Failure::BadInput(format!("{path}: no .toml file in this folder")));
-    }
     let words = Vocabulary::of(registry);
-    let read = files.iter().map(|file| read(&file.to_string_lossy(), &words));
-    let read: Vec<_> = read.collect::<Result<_, _>>()?; // a wrong one is told before any is run
+    let read = files.iter().map(|file| Ok((file, read(&file.to_string_lossy(), &words)?)));
+    let mut read: Vec<_> = read.collect::<Result<_, _>>()?; // a wrong one is told before any is run
+    // The others are there to be included.
+    read.retain(|(_, one)| one.finding.is_some() || one.expect != Expect::default());
+    if read.is_empty() {
+        let why =
+            "no [finding], which `hadr fuzz` writes, and no [expect]; `hadr run` runs the rest";
+        return Err(Failure::BadInput(format!("{path}: {why}")));
+    }
     let mut all = Vec::new();
-    for (file, scenario) in files.iter().zip(&read) {
+    for (file, scenario) in &read {
         let file = &*file.to_string_lossy();
         let told = match &scenario.finding {
             Some(finding) => one(file, (finding, scenario), registry)?,
@@ -54,7 +58,7 @@ pub(super) fn judge(path: &str, ci: &CiArgs, registry: &Registry) -> Outcome {
     if unexpected.is_empty() {
         return Ok(());
     }
-    complain(&format!("{} of {} are not as their files expect", unexpected.len(), files.len()));
+    complain(&format!("{} of {} are not as their files expect", unexpected.len(), read.len()));
     let only_doubts = unexpected.iter().all(|property| *property == Told::INCONCLUSIVE);
     Err(Failure::Status(if only_doubts { 3 } else { 1 }))
 }
@@ -74,18 +78,10 @@ fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(found)
 }
 
-/// A scenario that is a finding of some property, or expects something.
+/// A scenario; if it is a finding, then of a property that there is.
 fn read(file: &str, words: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
     let scenario = read_scenario(file, &SetArgs::default(), words)?;
-    let Some(Finding { property, .. }) = &scenario.finding else {
-        let why = "no [finding], which `hadr fuzz` writes, and no [expect]; `hadr run` runs it";
-        let is_plain = scenario.expect == Expect::default();
-        return if is_plain {
-            Err(Failure::BadInput(format!("{file}: {why}")))
-        } else {
-            Ok(scenario)
-        };
-    };
+    let Some(Finding { property, .. }) = &scenario.finding else { return Ok(scenario) };
     if !property.starts_with("model/") && PROPERTIES.iter().all(|known| known.name != property) {
         let line = super::lines::of_finding(file);
         return Err(Failure::BadInput(format!(

@@ -84,6 +84,7 @@ pub(super) fn of_designs(
         let name = &design.scenario.name;
         let years = summary.years.iter().filter(|year| year.architecture == *name);
         let mostly = years.max_by_key(|year| year.away).map(|year| &year.mostly);
+        let mostly = mostly.filter(|mostly| !mostly.is_empty());
         let own = summary.cells.iter().filter(|cell| cell.architecture == *name);
         let mut run = own.filter(|cell| cell.not_applicable.is_none());
         let Some(cell) = run.find(|cell| mostly.is_none_or(|mostly| cell.disaster == *mostly))

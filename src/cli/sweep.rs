@@ -11,7 +11,7 @@ use std::sync::Arc;
 use clap::Args;
 
 use super::campaign::{Manner, replicate};
-use super::common::{OutputStyle, SetArgs, is_of_faults, quoted, read, write_files};
+use super::common::{OutputStyle, SetArgs, complain, is_of_disaster, quoted, read, write_files};
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, screening};
@@ -96,7 +96,7 @@ impl SweepArgs {
     fn scenario(&self, sets: &[String], words: &Vocabulary) -> Result<Scenario, Failure> {
         let sets = [&self.set.sets[..], sets].concat();
         let (faults, others): (Vec<String>, Vec<String>) =
-            sets.into_iter().partition(|set| is_of_faults(set));
+            sets.into_iter().partition(|set| is_of_disaster(set));
         let bad = |message: &str| Failure::BadInput(message.to_string());
         let (mut design, mut disaster) = (None, None);
         for file in &self.files {
@@ -230,6 +230,10 @@ impl SweepArgs {
             self.style.print(&report::sweep_text::ranking(&ranking, self.style.paint()));
         }
         self.style.print(&format!("repeat it: {}", self.reproduce()));
+        if walked.iter().flatten().any(Record::went_unharmed) {
+            complain("inconclusive: in some runs no fault struck, or one came too late");
+            return Err(Failure::Status(3));
+        }
         Ok(())
     }
 }

@@ -114,7 +114,13 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         page.push_str(&format!("{text}\n"));
     }
     page.push('\n');
-    for Advice { why, architecture, mostly, look, stays_away, unless, lead } in &decision.advice {
+    if !decision.unshared.is_empty() {
+        let text =
+            format!("in no sum, since some design lacks it: {}", decision.unshared.join(", "));
+        page.push_str(&format!("  {}\n", paint.with(Ink::Doubt, &text)));
+    }
+    for advice in &decision.advice {
+        let Advice { why, architecture, mostly, look, stays_away, unless, lead, .. } = advice;
         let because = match why {
             Why::Best => "the least time without service and writes lost",
             Why::Cheapest => "the cheapest that keeps every objective",
@@ -139,6 +145,15 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
             let text =
                 format!("not weighed, since others lack it: {service} stays away after {disaster}");
             page.push_str(&format!("    {}\n", paint.with(Ink::Bad, &text)));
+        }
+        for (ink, why, disasters) in [
+            (Ink::Doubt, "charged with nothing for what did not strike it:", &advice.spared),
+            (Ink::Bad, "not weighed, for want of a rate: it stays away after", &advice.unrated),
+        ] {
+            if !disasters.is_empty() {
+                let text = format!("{why} {}", disasters.join(", "));
+                page.push_str(&format!("    {}\n", paint.with(ink, &text)));
+            }
         }
         page.push_str(&format!("    {}\n", paint.with(Ink::Faint, look)));
     }

@@ -116,6 +116,8 @@ fn decision(decision: &Decision) -> Value {
             "stays_away": one.stays_away.iter().map(|(service, disaster)| {
                 json!({ "service": service, "disaster": disaster })
             }).collect::<Vec<_>>(),
+            "spared": one.spared,
+            "unrated": one.unrated,
             "unless": one.unless.as_ref().map(|unless| json!({
                 "disaster": unless.disaster,
                 "rarer": unless.rarer,
@@ -134,6 +136,7 @@ fn decision(decision: &Decision) -> Value {
         "currency": decision.currency,
         "choices": choices.collect::<Vec<_>>(),
         "advice": advice.collect::<Vec<_>>(),
+        "unshared": decision.unshared,
         "no_objectives": decision.no_objectives,
         "split_brain_unseen_at_most": ratio(decision.unseen()),
     })

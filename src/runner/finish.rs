@@ -10,14 +10,14 @@ use super::objectives::Asked;
 use super::paths::Paths;
 use super::record::{
     CUT_SHORT, CensusRow, ExitRecord, FailoverRecord, FaultRecord, Phase, Record, ResourceRecord,
-    ServiceRecord, TimelineLine, Weight,
+    ServiceRecord, TOO_LATE, TimelineLine, Weight,
 };
 use super::session::Session;
 use super::trace::Trace;
 use crate::engine::core::Life;
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::{Fate, Kind, Unstruck};
+use crate::faults::{Fate, Kind, Unstruck, When};
 use crate::measure::Measured;
 use crate::oracle::Gap;
 
@@ -189,7 +189,12 @@ impl Session {
             };
             let record = match injury.fate {
                 // It met the audit, and no client.
-                Fate::Struck { at, .. } if end < at => never("it came after the run's end"),
+                Fate::Struck { at, .. } if end < at => never(TOO_LATE),
+                Fate::NeverStruck(Unstruck::NoTrigger)
+                    if fault.when == When::at(fault.when.after) =>
+                {
+                    never(TOO_LATE)
+                }
                 Fate::Struck { at, processes, hosts, until } => {
                     let processes = processes.iter().map(|one| self.world.process_name(*one));
                     let hosts = hosts.iter().map(|one| self.world.host_name(*one));

@@ -59,6 +59,12 @@ impl Asked {
         self.held(self.objectives.iter(), records, Of::Design)
     }
 
+    /// The bounds of which none of these runs has measured anything.
+    pub fn unmeasured(&self, records: &[Record]) -> impl Iterator<Item = &Objective> {
+        let is_unseen = |one| records.iter().all(|run| value(run, one, &self.service).is_none());
+        self.objectives.iter().filter(move |one| is_unseen(one))
+    }
+
     fn held<'a>(
         &self,
         objectives: impl Iterator<Item = &'a Objective>,
@@ -134,10 +140,7 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
             Held::Unseen("not all writes could be read back")
         }
         true if of == Of::Design && records.iter().any(Record::went_unharmed) => {
-            Held::Unseen("in some runs no fault struck")
-        }
-        true if of == Of::Design && records.iter().any(Record::was_cut_short) => {
-            Held::Unseen("some runs ended too soon after a fault")
+            Held::Unseen("in some runs no fault struck, or one came too late")
         }
         true => Held::Yes,
     }

@@ -65,16 +65,21 @@ pub struct Record {
 
 /// What is not seen of a run whose horizon follows a fault by less than `stability`.
 pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
+/// Why a fault has not struck that was due behind the horizon.
+pub(super) const TOO_LATE: &str = "it came after the run's end";
 
 impl Record {
-    /// Whether it ended before a fault could show.
-    pub(super) fn was_cut_short(&self) -> bool {
-        self.gaps.iter().any(|gap| matches!(gap, Gap::Unseen { what } if what == CUT_SHORT))
-    }
-
-    /// Whether it was to be injured and was not: it says nothing of its disaster. Commands and
-    /// supervisors may have been there to bring it up.
+    /// Whether it was to be injured and was not, or ended before a fault could show: it says
+    /// nothing of its disaster. Commands and supervisors may have been there to bring it up.
     pub fn went_unharmed(&self) -> bool {
+        let is_late = |gap: &Gap| match gap {
+            Gap::Unseen { what } => what == CUT_SHORT,
+            Gap::FaultNeverStruck { why, .. } => why == TOO_LATE,
+            Gap::CheckerGaveUp { .. } | Gap::AuditIncomplete { .. } => false,
+        };
+        if self.gaps.iter().any(is_late) {
+            return true;
+        }
         let injures = |fault: &&FaultRecord| !["admin", "supervise"].contains(&fault.kind.as_str());
         let injuries: Vec<_> = self.faults.iter().filter(injures).collect();
         let planned = if injuries.is_empty() { self.faults.iter().collect() } else { injuries };

@@ -35,7 +35,11 @@ pub fn overlay(
     let (under, over) = (read(&[])?, read(sets)?);
     Ok(match keeps_all(&under, &over) {
         true => format!("include = {}\n{}", text(include), changes("", &under, &over)),
-        false => changes("", &Table::new(), &over),
+        false => {
+            let why =
+                "# All of its design stands here, and is mended here: --set took a part away.";
+            format!("{why}\n{}", changes("", &Table::new(), &over))
+        }
     })
 }
 

@@ -368,6 +368,7 @@ fn what_a_file_expects_is_judged_and_what_nobody_reads_is_told() {
     let expects = |verdict| format!("expect = {{ seeds = 2, verdict = \"{verdict}\" }}");
     assert_eq!(of_ensemble(&expects("passed"), &["replay"]).0, 0);
     assert_eq!(of_ensemble(&expects("violated"), &["replay"]).0, 1);
+    assert_eq!(of_ensemble(r#"expect.measures."kudu-upsert.rto" = "< 1s""#, &["replay"]).0, 1);
     assert_eq!(of_ensemble("", &["replay"]).0, 2);
     let (status, text) = of_ensemble("config.hdfs.dfs.nonsense = 1", &["run"]);
     assert!(status == 0 && text.contains("design.toml:2: dfs.nonsense"), "{text}");

@@ -23,12 +23,17 @@ function ahead({ over, by_s, give_or_take_s: doubt, may_be_chance }) {
 }
 const unweighed = ({ service, disaster }) =>
   say('unweighed', { service: named('service.', service), disaster: named('disaster.', disaster) });
+/** A sentence about some disasters or services, if there are any. */
+function listed(key, kind, all, ink) {
+  const names = all.map(name => named(kind, name)).join(' · ');
+  return names ? make('p', say(key, { names }), ink) : null;
+}
 
 /** One card for each design that is advised, with every reason for it. */
 function advice() {
   const card = name => {
     const reasons = decision.advice.filter(one => one.architecture === name);
-    const [{ mostly, look, stays_away, unless, lead }] = reasons;
+    const [{ mostly, look, stays_away, spared, unrated, unless, lead }] = reasons;
     const { cost, away_s, away_at_least } = decision.choices.find(one => one.architecture === name);
     const away = orMore(away_s, away_at_least);
     return make('div', [
@@ -39,6 +44,8 @@ function advice() {
       mostly ? make('p', say('mostly', { disaster: named('disaster.', mostly) }), 'faint') : null,
       unless ? make('p', otherwise(unless), 'faint') : null,
       stays_away.map(one => make('p', unweighed(one), 'bad')),
+      listed('spared', 'disaster.', spared, 'doubt'),
+      listed('unrated', 'disaster.', unrated, 'bad'),
       command(look),
     ]);
   };
@@ -53,6 +60,7 @@ function advice() {
     make('p', say('line-too-narrow', { design: called(architecture), percent }), 'bad');
   return [
     make('div', names.map(card), 'cards'),
+    listed('unshared', 'service.', decision.unshared, 'doubt'),
     ...decision.choices.filter(one => one.line_carries_percent !== null).map(narrow),
     ...decision.choices.filter(one => one.split_brain_mostly).map(unsound),
     names.length

@@ -372,10 +372,11 @@ impl Deriver<'_> {
     fn zookeeper(&mut self, servers: Option<Vec<Server>>, automatic: bool) -> Result<(), Wrong> {
         const QUORUM: &str = "ha.zookeeper.quorum";
         // `DFSZKFailoverController.ZKFC_CONF_KEYS`: a nameservice may have a list of its own.
-        let groups = self.cluster.groups.iter().flatten();
-        let own = groups
-            .map(|group| format!("{QUORUM}.{group}"))
-            .find(|key| self.keys.place(key).is_some());
+        let is_own = |key: &&String| {
+            let suffix = key.strip_prefix(QUORUM).and_then(|rest| rest.split('.').nth(1));
+            self.cluster.groups.iter().flatten().any(|group| Some(group.as_str()) == suffix)
+        };
+        let own = self.keys.set.keys().find(is_own).cloned();
         let key = own.as_deref().unwrap_or(QUORUM);
         let place = self.place(key);
         let quorum = self.keys.take(key);
