@@ -132,9 +132,13 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 
 /// Spans that the daemons themselves cannot read.
 fn unread(design: &Design<'_>) -> Vec<Finding> {
-    let rows = design.words.sections.iter().flat_map(|section| section.keys);
-    let lines = rows.flat_map(|row| {
-        design.all_of(row.name()).filter(move |said| !row.upstream_takes(&said.value))
+    let sections = design.words.sections.iter();
+    let rows = sections.flat_map(|section| section.keys.iter().map(|row| (section.family, row)));
+    let lines = rows.flat_map(|(family, row)| {
+        // Its numbers have no sign.
+        let mysql_takes = move |text: &str| family == "mysql" && text.parse::<u64>().is_ok();
+        let is_taken = move |text: &str| row.upstream_takes(text) || mysql_takes(text);
+        design.all_of(row.name()).filter(move |said| !is_taken(&said.value))
     });
     let finding = |said: &Said| {
         let consequence = "Whoever reads it ends at its start with a NumberFormatException.";

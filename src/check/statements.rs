@@ -219,7 +219,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found.extend(soon_alone(design));
     found.extend(writes_again(design));
     found.extend(even_group(design));
-    found.extend(balancer(design));
+    found.extend(no_redispatch(design));
+    found.extend(unchecked(design));
     found.extend(directors(design));
     found.extend(name_kept(design));
     found.extend(no_read_timeout(design));
@@ -292,7 +293,10 @@ fn patient(design: &Design<'_>) -> Option<Finding> {
 
 /// Databases that know semi-synchronous replication; the members of a group agree without it.
 fn replicated<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Placed> {
-    let is_group = |one: &Placed| !design.reads(one, GROUP_NAME).text.is_empty();
+    let is_off = |text: &str| ["off", "0", "false"].contains(&&*text.to_lowercase());
+    let is_galera = design.first_of(&GROUPS[1..]).is_some()
+        && !design.all_of("wsrep_on").last().is_some_and(|said| is_off(&said.value));
+    let is_group = move |one: &Placed| is_galera || !design.reads(one, GROUP_NAME).text.is_empty();
     design.of_role("database").filter(move |one| one.built_by == "database" && !is_group(one))
 }
 
@@ -405,11 +409,9 @@ fn even_group(design: &Design<'_>) -> Option<Finding> {
     })
 }
 
-fn balancer(design: &Design<'_>) -> Vec<Finding> {
-    let Some(proxy) = design.of_role("metastore-proxy").next() else { return Vec::new() };
-    let mut found = Vec::new();
-    let redispatch = design.reads(proxy, "redispatch");
-    if redispatch.text != "yes" && 1 < design.of_role("metastore").count() {
+fn no_redispatch(design: &Design<'_>) -> Option<Finding> {
+    let redispatch = design.reads(design.of_role("metastore-proxy").next()?, "redispatch");
+    (redispatch.text != "yes" && 1 < design.of_role("metastore").count()).then(|| {
         let injury = "a Metastore's process is killed";
         let killed = [fault("kill", "busiest-metastore", "10s", "never")];
         let drill = Drill::new(injury, Load::Tables, &killed, Shows::FailedCalls);
@@ -418,24 +420,29 @@ fn balancer(design: &Design<'_>) -> Vec<Finding> {
              another one would serve them.",
             "option redispatch",
         );
-        let advice = vec!["config.haproxy.redispatch=yes".to_string()];
-        found.push(finding.shown_by(drill.advice(advice)));
+        finding.shown_by(drill.advice(vec!["config.haproxy.redispatch=yes".to_string()]))
+    })
+}
+
+/// All balancers read the same keys; one before Metastores has a drill.
+fn unchecked(design: &Design<'_>) -> Option<Finding> {
+    let roles = ["metastore-proxy", "impala-proxy", "database-proxy"];
+    let proxy = roles.iter().find_map(|role| design.of_role(role).next())?;
+    let checks = Some(design.reads(proxy, "check")).filter(|checks| checks.text == "no")?;
+    let finding = Finding::about(&UNCHECKED, design.written(&checks)).says(
+        "A dead server goes on to get its share of the clients until a person takes it out.",
+        "server NAME HOST:PORT check inter 2s fall 3 rise 2",
+    );
+    if proxy.role != roles[0] {
+        return Some(finding);
     }
-    let checks = design.reads(proxy, "check");
-    if checks.text == "no" {
-        let finding = Finding::about(&UNCHECKED, design.written(&checks)).says(
-            "A dead server goes on to get its share of the clients until a person takes it out.",
-            "server NAME HOST:9083 check inter 2s fall 3 rise 2",
-        );
-        let faults = [
-            fault("kill", "busiest-metastore", "10s", "never"),
-            r#"{kind="restart",target="hms-client",at="30s",down="1s",pause="1s"}"#.to_string(),
-        ];
-        let injury = "a Metastore's process is killed, and 20 s later clients connect anew";
-        let drill = Drill::new(injury, Load::Tables, &faults, Shows::Trouble(NOTICED_WITHIN));
-        found.push(finding.shown_by(drill.advice(vec!["config.haproxy.check=yes".to_string()])));
-    }
-    found
+    let faults = [
+        fault("kill", "busiest-metastore", "10s", "never"),
+        r#"{kind="restart",target="hms-client",at="30s",down="1s",pause="1s"}"#.to_string(),
+    ];
+    let injury = "a Metastore's process is killed, and 20 s later clients connect anew";
+    let drill = Drill::new(injury, Load::Tables, &faults, Shows::Trouble(NOTICED_WITHIN));
+    Some(finding.shown_by(drill.advice(vec!["config.haproxy.check=yes".to_string()])))
 }
 
 fn directors(design: &Design<'_>) -> Vec<Finding> {

@@ -21,11 +21,20 @@ pub(super) struct Section {
     pub(super) settings: BTreeMap<String, Line>,
 }
 
+impl Section {
+    /// One of its lines, under a name that nobody reads.
+    pub(super) fn unread(&self, line: &Line) -> Line {
+        Line { key: format!("{}: {}", self.title, line.key), ..line.clone() }
+    }
+}
+
 /// A `server`.
 #[derive(Clone, Debug)]
 pub(super) struct Server {
     pub(super) host: String,
     pub(super) port: String,
+    /// It gets connections only while all others are down.
+    pub(super) is_backup: bool,
     pub(super) place: Place,
 }
 
@@ -93,9 +102,7 @@ impl Reader {
             self.found.sections.push(section);
         } else if section.title.starts_with("frontend") {
             // Nobody follows it to its backend.
-            let named =
-                |line: Line| Line { key: format!("{}: {}", section.title, line.key), ..line };
-            self.found.unread.extend(section.settings.into_values().map(named));
+            self.found.unread.extend(section.settings.values().map(|line| section.unread(line)));
         }
     }
 
@@ -113,7 +120,8 @@ impl Reader {
                 let (host, port) = host_and_port(address);
                 let (host, port) = (host.to_string(), port.unwrap_or_default().to_string());
                 let is_first = self.section.servers.is_empty();
-                self.section.servers.push(Server { host, port, place });
+                let is_backup = parameters.contains(&"backup");
+                self.section.servers.push(Server { host, port, is_backup, place });
                 self.parameters(&format!("server {name}"), parameters, (place, is_first));
             }
             ["default-server", parameters @ ..] => {

@@ -8,6 +8,7 @@ use super::super::complaint::{Place, Wrong, shortened};
 use super::cluster::{Cluster, Deriver, Run, list};
 use super::host_and_port;
 use super::resources::Resources;
+use super::secrets::bare_address;
 use super::zoo::HostTable;
 use crate::engine::time::SimDuration;
 use crate::systems::hms::api::driver::{Driver, OPTIONS, options};
@@ -18,6 +19,8 @@ pub(super) const DATABASE: &str = "database";
 pub(super) const DATABASE_PROXY: &str = "database-proxy";
 
 const URIS: [&str; 2] = ["metastore.thrift.uris", "hive.metastore.uris"];
+const DISCOVERY: [&str; 2] =
+    ["metastore.service.discovery.mode", "hive.metastore.service.discovery.mode"];
 const CONNECTION_URL: &str = "javax.jdo.option.ConnectionURL";
 
 /// Adds Metastores and their database to a cluster. `behind` are the hosts of either that stand
@@ -36,7 +39,15 @@ pub(super) fn add(
         deriver.databases(true, databases)?;
         return Ok(deriver.cluster);
     };
-    for uri in list(&uris) {
+    let is_discovered = |mode: String| mode.eq_ignore_ascii_case("zookeeper");
+    let mut uris = list(&uris);
+    if DISCOVERY.iter().filter_map(|key| deriver.keys.take(key)).any(is_discovered) {
+        let note = "these are ZooKeeper's servers, and discovery has no model: two Metastores on \
+                    hosts of their own stand in, and clients know both";
+        deriver.note(deriver.place(key), note);
+        uris = vec!["metastore1".to_string(), "metastore2".to_string()];
+    }
+    for uri in uris {
         let address = uri.split_once("://").map_or(uri.as_str(), |(_, address)| address);
         let host = deriver.host_of(address, key)?;
         let is_server = behind.is_empty() || behind.contains(&host);
@@ -60,21 +71,24 @@ pub(super) fn called(keys: &Resources) -> usize {
 fn servers_of(url: &str) -> Option<(&str, Vec<String>)> {
     let (product, rest) = url.strip_prefix("jdbc:")?.split_once("://")?;
     let servers = rest.split(['/', ';', '?']).next()?;
-    let (_, servers) = servers.rsplit_once('@').unwrap_or(("", servers));
     Some((product, list(servers)))
 }
 
-/// The address without anybody's password, and of its options those that are read.
-fn without_secrets(url: &str) -> String {
-    let address = url.split(['?', ';']).next().unwrap_or_default();
-    let (scheme, rest) = address.split_once("//").unwrap_or((address, ""));
-    let (_, rest) = rest.rsplit_once('@').unwrap_or(("", rest));
-    let mut kept = if rest.is_empty() { scheme.to_string() } else { format!("{scheme}//{rest}") };
-    for (name, value) in options(url).filter(|(name, _)| OPTIONS.contains(name)) {
-        let mark = if kept.contains('?') { '&' } else { '?' };
-        kept.push_str(&format!("{mark}{name}={value}"));
-    }
-    kept
+/// A span in Hadoop's spelling; Hive's is wider (`MetastoreConf.convertTimeStr`).
+pub(super) fn span(text: &str) -> String {
+    const UNITS: [(&str, &str); 7] = [
+        ("day", "d"),
+        ("hour", "h"),
+        ("min", "m"),
+        ("sec", "s"),
+        ("msec", "ms"),
+        ("usec", "us"),
+        ("nsec", "ns"),
+    ];
+    let text = text.to_lowercase();
+    let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
+    let short = UNITS.iter().find(|(long, _)| unit.starts_with(long));
+    format!("{}{}", number.trim(), short.map_or(unit, |(_, short)| short))
 }
 
 /// How long a Metastore waits for its database's answer to a statement. None: for ever.
@@ -95,7 +109,7 @@ impl Deriver<'_> {
             self.note(place, &shortened(&note));
         }
         if let Some(set) = self.keys.set.get_mut(CONNECTION_URL) {
-            set.value = without_secrets(url);
+            set.value = bare_address(url);
         }
         Ok(())
     }
@@ -109,7 +123,7 @@ impl Deriver<'_> {
             self.cluster.derby = true;
             return Ok(());
         }
-        let place = self.place(CONNECTION_URL);
+        let (place, url) = (self.place(CONNECTION_URL), bare_address(&url));
         let Some((product, servers)) = servers_of(&url) else {
             let what = match url.is_empty() {
                 true => format!("no {CONNECTION_URL}: a client's configuration"),
@@ -138,7 +152,7 @@ impl Deriver<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::{servers_of, without_secrets};
+    use super::{servers_of, span};
 
     #[test]
     fn a_jdbc_address_names_its_servers() {
@@ -150,11 +164,8 @@ mod tests {
     }
 
     #[test]
-    fn nobodys_password_gets_into_a_scenario() {
-        let url = "jdbc:mysql://hive:secret@db1:3306,db2/hive?password=secret&socketTimeout=60000";
-        assert_eq!(without_secrets(url), "jdbc:mysql://db1:3306,db2/hive?socketTimeout=60000");
-        assert_eq!(servers_of(url).map(|found| found.1.len()), Some(2));
-        assert_eq!(without_secrets("jdbc:sqlserver://db;password=x"), "jdbc:sqlserver://db");
-        assert_eq!(without_secrets("jdbc:derby:;create=true"), "jdbc:derby:");
+    fn spans_in_every_spelling() {
+        let read = ["600sec", "600S", "1hour", "5 minutes", "20msec", "7", "3weeks"].map(span);
+        assert_eq!(read, ["600s", "600s", "1h", "5m", "20ms", "7", "3weeks"]);
     }
 }

@@ -140,7 +140,8 @@ impl Keepalived {
         for server in servers {
             let word = |at: usize| server.words.get(at).cloned().unwrap_or_default();
             let holds = section.servers.is_empty();
-            section.servers.push(Server { host: word(1), port: word(2), place: server.place });
+            let (host, port) = (word(1), word(2));
+            section.servers.push(Server { host, port, is_backup: false, place: server.place });
             let (checks, own): (Vec<&Statement>, Vec<&Statement>) =
                 server.inside.iter().partition(|one| one.key().ends_with("_CHECK"));
             own.into_iter().for_each(|one| self.keyword(&mut section, one, holds));

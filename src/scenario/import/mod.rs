@@ -14,6 +14,7 @@ mod keepalived;
 mod options;
 mod patroni;
 mod resources;
+mod secrets;
 mod stack;
 mod write;
 mod xml;
@@ -25,7 +26,8 @@ use super::said::Said;
 use super::settings::find;
 use super::source::{FileReader, read_text};
 use super::vocabulary::Vocabulary;
-use crate::engine::config::Key;
+use crate::engine::config::{Key, Value};
+use crate::engine::time::SimDuration;
 use crate::systems::hdfs::fencing::methods::{Line as Method, always_fails, lines as methods};
 
 use cluster::{Cluster, derive};
@@ -33,10 +35,14 @@ pub use files::Files;
 pub use hive::read_timeout;
 use options::{Line, is_on, read_flags, read_my_cnf, switched};
 use resources::{Resources, Set};
+use secrets::{repeated, said_openly};
 use stack::Stack;
 use write::{Keys, Writing};
 use xml::{FILE_BYTES_MAX, read_properties};
 use zoo::{HostTable, read_lines, read_server};
+
+/// The longest span of an option, in its own unit.
+const NEVER: u64 = u32::MAX as u64;
 
 /// What came of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -196,7 +202,7 @@ impl Importer<'_> {
             if !read && !set.used {
                 unused.push((set.place, name, set.value));
             } else if set.value.contains("${") {
-                let value = shortened(&set.value);
+                let value = shortened(&repeated(&name, &set.value));
                 let note = format!("{name}: \"{value}\" refers to nothing known here");
                 self.notes.push((set.place, note));
             }
@@ -232,7 +238,7 @@ impl Importer<'_> {
             format!("{}:{line}", self.sources.name(place.source))
         };
         let row = |(place, key, value): &(Place, String, String)| {
-            let value = said_openly(key, value).replace('\n', " ");
+            let value = repeated(key, value).replace('\n', " ");
             format!("{}: {} = {}", at(*place), shortened(key), shortened(&value))
         };
         let unused: Vec<String> = unused.iter().map(row).collect();
@@ -266,10 +272,13 @@ impl Importer<'_> {
         all.sort_by_key(|(_, said)| said.2);
         let said = all.into_iter().map(|(rows, (name, value, place, counts))| {
             let newest = renamed(resources::newest(name), cluster);
-            let key = find(rows, &newest).map_or(newest, |found| found.name);
+            let row = find(rows, &newest).map(|found| found.name);
             let at = self.sources.spot(place, name.chars().count());
-            let value = said_openly(name, value).trim().to_string();
-            Said { name: name.clone(), key, value, at, counts }
+            let value = match counts && row.is_some() {
+                true => said_openly(name, value).trim().to_string(),
+                false => repeated(name, value),
+            };
+            Said { name: name.clone(), key: row.unwrap_or(newest), value, at, counts }
         });
         said.collect()
     }
@@ -291,7 +300,9 @@ impl Importer<'_> {
             if found.key.name() == "dfs.ha.fencing.methods" {
                 self.note_scripts(set);
             }
-            if let Some(value) = self.checked(found.key, name, (&set.value, set.place))? {
+            let is_hives = family == "hive" && is_span(found.key);
+            let value = if is_hives { hive::span(&set.value) } else { set.value.clone() };
+            if let Some(value) = self.checked(found.key, name, (&value, set.place))? {
                 keys.add(found.name, value, set.place);
             }
             return Ok(true);
@@ -358,6 +369,11 @@ impl Importer<'_> {
             let value = match is_on.filter(|_| is_switch) {
                 Some(true) => on,
                 Some(false) => off,
+                // A number as large as the server takes says "never", and so do 49 days.
+                None if is_span(found.key) && line.value.parse().is_ok_and(|n: u64| NEVER < n) => {
+                    self.notes.push((line.place, format!("{name} is taken for {NEVER}")));
+                    NEVER.to_string()
+                }
                 // Words of a list stand in any case.
                 None => {
                     let same = |word: &String| word.eq_ignore_ascii_case(&line.value);
@@ -394,11 +410,8 @@ impl Importer<'_> {
     }
 }
 
-/// A value, unless it is nobody's business.
-fn said_openly<'a>(key: &str, value: &'a str) -> &'a str {
-    let key = key.to_lowercase();
-    let is_secret = ["password", "passwd", "secret", "token"].iter().any(|word| key.contains(word));
-    if is_secret { "(not shown)" } else { value }
+fn is_span(key: &dyn Key) -> bool {
+    key.expected() == SimDuration::EXPECTED
 }
 
 /// A key whose suffix names a NameNode that had to be renamed.

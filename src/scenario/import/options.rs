@@ -22,9 +22,8 @@ impl Line {
     }
 }
 
-/// Groups that a server of MariaDB 10.11 reads, each also with its release behind a dash.
+/// Groups that a server reads, also with its release behind a dash: the newest in the file.
 const GROUPS: [&str; 6] = ["mysqld", "server", "client-server", "mariadb", "mariadbd", "galera"];
-const RELEASE: &str = "-10.11";
 /// Programs to which a list of files in a flag file may refer.
 const DAEMONS: [&str; 3] = ["impalad", "statestored", "catalogd"];
 
@@ -47,6 +46,8 @@ fn refuse_others(line: &str, flag: &str, place: Place) -> Wrong {
 
 /// Reads an option file. Options of other programs keep their group's name before their own.
 pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
+    let names = text.lines().filter_map(|line| line.trim().strip_prefix('[')?.split(']').next());
+    let newest = names.filter_map(|name| Some(release(name.trim())?.1)).max();
     let mut group: Option<String> = None;
     let mut found = Vec::new();
     for (line, place) in lines(source, text, &['#', ';']) {
@@ -58,7 +59,8 @@ pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Wrong>
                 return Err(Wrong::at(place, "a group without its `]`").hint("[mysqld]"));
             };
             let name = name.trim();
-            let family = name.strip_suffix(RELEASE).unwrap_or(name);
+            let own = release(name).filter(|(_, release)| Some(*release) == newest);
+            let family = own.map_or(name, |(family, _)| family);
             let is_read = GROUPS.contains(&family);
             group = Some(if is_read { String::new() } else { format!("[{name}] ") });
             continue;
@@ -85,6 +87,13 @@ pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Wrong>
         });
     }
     Ok(found)
+}
+
+/// `mysqld-8.0`: a group and its release.
+fn release(name: &str) -> Option<(&str, (u32, u32))> {
+    let (family, release) = name.rsplit_once('-')?;
+    let (major, minor) = release.split_once('.')?;
+    Some((family, (major.parse().ok()?, minor.parse().ok()?)))
 }
 
 /// A value without its quotes and without a comment behind it.
@@ -115,7 +124,15 @@ pub(super) fn read_flags(source: usize, text: &str) -> Result<Vec<Line>, Wrong> 
             return Err(refuse_others(line, "--impala-flags", place));
         }
         let name = if counts { name } else { format!("(another program's) {name}") };
-        found.push(Line::new(name, value.trim(), place));
+        if name == "default_query_options" {
+            let options = unquoted(value).split(',').filter_map(|option| option.split_once('='));
+            let line = |(name, value): (&str, &str)| {
+                Line::new(name.trim().to_lowercase(), value.trim(), place)
+            };
+            found.extend(options.map(line));
+        } else {
+            found.push(Line::new(name, value.trim(), place));
+        }
     }
     Ok(found)
 }
@@ -150,15 +167,15 @@ mod tests {
 
     #[test]
     fn options_in_every_spelling() {
-        let text = "# c\n[client]\nport=3306\n[mysqld-10.11]\nloose-rpl-semi-sync-master-enabled\n\
-                    slave_net_timeout = \"4\" # s\nexpire_logs_days=2\n[mysqldump]\nquick\n";
+        let text = "# c\n[client]\nport=3306\n[mysqld-8.0]\nloose-rpl-semi-sync-master-enabled\n\
+                    slave_net_timeout = \"4\" # s\nexpire_logs_days=2\n[mysqld-5.7]\nquick\n";
         let found = read_my_cnf(0, text).unwrap();
         let expected = [
             ("[client] port", "3306"),
             ("rpl_semi_sync_master_enabled", ""),
             ("slave_net_timeout", "4"),
             ("binlog_expire_logs_seconds", "172800"),
-            ("[mysqldump] quick", ""),
+            ("[mysqld-5.7] quick", ""),
         ];
         assert_eq!(pairs(&found), expected);
         assert!(read_my_cnf(0, "port=1\n").is_err() && read_my_cnf(0, "[mysqld\n").is_err());
@@ -179,5 +196,7 @@ mod tests {
         let expected = [("a", "1"), ("b_c", "2"), ("(another program's) d", "3"), ("noe", "")];
         assert_eq!(pairs(&found), expected);
         assert_eq!(switched("impala", "noe"), Some(("e".to_string(), false)));
+        let options = read_flags(0, "-default_query_options=SYNC_DDL=true,mt_dop=2").unwrap();
+        assert_eq!(pairs(&options), [("sync_ddl", "true"), ("mt_dop", "2")]);
     }
 }

@@ -16,6 +16,7 @@ use super::zoo::HostTable;
 const ABOVE: [&str; 4] =
     ["bootstrap.dcs.postgresql.parameters.", "postgresql.parameters.", "bootstrap.dcs.", ""];
 const ADDRESS: &str = "postgresql.connect_address";
+const MODE: &str = "synchronous_mode";
 const LOCKS: &str = "zookeeper.hosts";
 /// Others that keep the lock, and are taken for ZooKeeper.
 const OTHERS: [&str; 4] = ["etcd", "etcd3", "consul", "kubernetes"];
@@ -41,6 +42,11 @@ pub(super) fn add(
     table: &HostTable,
 ) -> Result<(), Wrong> {
     let first = lines.first().map(|line| line.place).unwrap_or_default();
+    let is_quorum = |line: &&mut Line| line.key.ends_with(MODE) && line.value == "quorum";
+    for line in lines.iter_mut().filter(is_quorum) {
+        cluster.note(line.place, &format!("{MODE}: quorum is taken for on, with one standby"));
+        line.value = "on".to_string();
+    }
     if cluster.count(DATABASE) == 1 {
         let note = "one member: give --patroni-yml of each; another one stands in meanwhile";
         cluster.note(first, note);

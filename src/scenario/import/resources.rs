@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::complaint::{Place, Wrong, shortened};
+use super::secrets;
 use super::xml::Property;
 
 /// Substitutions in one value, as in `Configuration.MAX_SUBST`.
@@ -62,8 +63,7 @@ impl Resources {
                 let same = before.value.trim() == property.value.trim();
                 if before.is_final {
                     if !same {
-                        let note =
-                            format!("{name} is final and keeps \"{}\"", short(&before.value));
+                        let note = format!("{name} is final and keeps \"{}\"", short(before));
                         notes.push((property.place, note));
                         overruled.push(property);
                     }
@@ -72,7 +72,7 @@ impl Resources {
                 if before.place.source == property.place.source {
                     let key = (name.clone(), property.place.source);
                     repeated.entry(key).or_default().push(before.clone());
-                    let value = short(&property.value);
+                    let value = short(&property);
                     let note = format!("{name} stands again: the later \"{value}\" wins");
                     notes.extend((!same).then_some((property.place, note)));
                 }
@@ -116,8 +116,8 @@ impl Resources {
     }
 }
 
-fn short(text: &str) -> String {
-    shortened(text.trim())
+fn short(property: &Property) -> String {
+    shortened(&secrets::repeated(&property.name, &property.value))
 }
 
 /// The newest name of a key that shapes the cluster.

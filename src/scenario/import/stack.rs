@@ -23,6 +23,9 @@ const MANAGER: &str = "database-manager";
 /// Clusters whose primary Orchestrator replaces.
 const FILTERS: &str = "RecoverMasterClusterFilters";
 
+/// Only a balancer of databases reads it.
+const HTTPCHK: &str = "httpchk";
+
 /// `metastore.thrift.port`
 pub(super) const METASTORE_PORTS: &[&str] = &["9083"];
 /// `hs2_port`, `beeswax_port`, `hs2_http_port`
@@ -125,6 +128,10 @@ impl Stack {
         if cluster.count(DATABASE) == 0 {
             stand_in(cluster, DATABASE, "database", place);
         }
+        let is_galera = |line: &&Line| line.key == "wsrep_cluster_address";
+        if let Some(line) = self.my_cnf.iter().flatten().find(is_galera) {
+            cluster.note(line.place, "Galera has no model: a primary and its replicas stand in");
+        }
         let waits = |line: &&Line| {
             ["rpl_semi_sync_master_enabled", "rpl_semi_sync_source_enabled"].contains(&&*line.key)
                 && is_on(&line.value) == Some(true)
@@ -152,16 +159,38 @@ impl Stack {
         }
         let mut sections = known.into_iter().flat_map(|ports| self.sections(ports));
         let Some(first) = sections.next() else { return Vec::new() };
+        let is_shared = |line: &&Line| line.key != HTTPCHK;
+        let mut lines: Vec<Line> = first.settings.values().filter(is_shared).cloned().collect();
         let said = |section: &Section| -> Vec<(String, String)> {
-            let settings = section.settings.values();
+            let settings = section.settings.values().filter(is_shared);
             settings.map(|line| (line.key.clone(), line.value.clone())).collect()
         };
         for other in sections.filter(|other| said(other) != said(first)) {
             let note = format!("what `{}` says is taken for `{}`, too", first.title, other.title);
             cluster.note(other.place, &note);
+            let differs = |line: &&Line| {
+                first.settings.get(&line.key).is_none_or(|one| one.value != line.value)
+            };
+            let dropped = other.settings.values().filter(is_shared).filter(differs);
+            lines.extend(dropped.map(|line| other.unread(line)));
         }
-        first.settings.values().cloned().collect()
+        lines.extend(self.sections(DATABASE_PORTS).find_map(|one| asks(one, cluster)));
+        let others =
+            [METASTORE_PORTS, IMPALAD_PORTS].into_iter().flat_map(|ports| self.sections(ports));
+        lines.extend(others.filter_map(|one| Some(one.unread(one.settings.get(HTTPCHK)?))));
+        lines
     }
+}
+
+/// The line by which a balancer of databases keeps writers from a replica.
+fn asks(section: &Section, cluster: &mut Cluster) -> Option<Line> {
+    section.settings.get(HTTPCHK).cloned().or_else(|| {
+        let backup = section.servers.iter().find(|server| server.is_backup)?;
+        let note = "`backup` has no model: the balancer is taken to ask who the primary is, \
+                    which yours does not when an old primary comes back";
+        cluster.note(backup.place, note);
+        Some(Line::new(HTTPCHK, "yes", backup.place))
+    })
 }
 
 fn leads_to(section: &Section, ports: &[&str]) -> bool {

@@ -84,9 +84,10 @@ impl Writing<'_> {
         let has_group = keys.iter().any(|keys| keys.found.contains_key(GROUP_NAME));
         for keys in keys {
             let profile = match keys.family {
-                "hadoop" => files.profile.as_deref(),
+                "hadoop" => files.profile.as_deref().or(keys.profile),
+                // Else a design that takes this configuration keeps its own product.
                 "mysql" => has_group.then_some("mysql-8.4"),
-                _ => None,
+                _ => keys.profile,
             };
             self.section(&mut out, keys, profile);
         }
@@ -135,7 +136,7 @@ impl Writing<'_> {
             return;
         }
         let _ = writeln!(out, "\n[config.{}]", keys.section);
-        if let Some(profile) = profile.or(keys.profile) {
+        if let Some(profile) = profile {
             let _ = writeln!(out, "profile = {} # where nothing is said", quoted(profile));
         }
         for (name, (value, place)) in &keys.found {

@@ -223,7 +223,7 @@ fn options_of(
     };
     Ok(MetaStoreOptions {
         uris,
-        random: config.get(keys::THRIFT_URI_SELECTION) == "RANDOM",
+        random: config.get(keys::THRIFT_URI_SELECTION).eq_ignore_ascii_case("RANDOM"),
         connect_retries: count(config, keys::CONNECT_RETRIES),
         retry_delay: config.get(keys::CLIENT_CONNECT_RETRY_DELAY),
         failure_retries: count(config, keys::FAILURE_RETRIES),

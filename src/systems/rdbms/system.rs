@@ -457,8 +457,8 @@ fn database(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let group = GroupSettings::read(&placed.config, servers);
     if group.is_some() && placed.config.profile() != MYSQL_8_4 {
         return Err(format!(
-            "{}: MariaDB has no group replication; {MYSQL_8_4:?} has",
-            placed.name
+            "{}: MariaDB has no group replication; the profile {} has",
+            placed.name, MYSQL_8_4.0
         ));
     }
     let mut options = Options::read(&placed.config, resource, [source, address]);

@@ -366,3 +366,80 @@ fn a_group_of_four_is_warned_of_and_one_of_three_is_not() {
     });
     assert_eq!(warned, [false, true]);
 }
+
+/// A hive-site.xml with these properties.
+fn hive_site(properties: &[(&str, &str)]) -> String {
+    let property = |(name, value): &(&str, &str)| {
+        format!("<property><name>{name}</name><value>{value}</value></property>")
+    };
+    format!(
+        "<configuration>{}</configuration>",
+        properties.iter().map(property).collect::<String>()
+    )
+}
+
+#[test]
+fn no_password_is_repeated_however_often_it_is_said() {
+    let (password, url) = ("javax.jdo.option.ConnectionPassword", "javax.jdo.option.ConnectionURL");
+    let site = hive_site(&[
+        ("hive.metastore.uris", "thrift://hms"),
+        (password, "PW1"),
+        (password, "PW2"),
+        (url, "jdbc:mysql://db/hive?password=PW3"),
+        (url, "jdbc:oracle:thin:hive/PW4@ora:1521:hive"),
+    ]);
+    let files = [("hive-site.xml", &*site), ("haproxy.cfg", "listen stats\n stats auth a:PW5\n")];
+    let all = format!("{:?}", import_files(&files).unwrap().0);
+    assert!(!all.contains("PW"), "{all}");
+}
+
+#[test]
+fn a_balancer_of_databases_keeps_writers_from_the_replica() {
+    let hms = "listen hms\n server a hms-a:9083 check\n";
+    for (lines, last) in [("option httpchk\n", ""), ("", "backup")] {
+        let servers = format!("server a db1:3306 check fall 5\nserver b db2:3306 check {last}\n");
+        let text = format!("{hms}listen mysql\n{lines}{servers}");
+        let (imported, _) = import_files(&[("haproxy.cfg", &text)]).unwrap();
+        assert!(imported.toml.contains("\"httpchk\" = \"yes\""), "{}", imported.toml);
+        assert!(imported.unused.iter().any(|row| row.ends_with("listen mysql: fall = 5")));
+    }
+}
+
+#[test]
+fn what_the_daemons_take_is_taken() {
+    let site = hive_site(&[
+        ("hive.metastore.uris", "zk1:2181,zk2:2181,zk3:2181"),
+        ("hive.metastore.service.discovery.mode", "zookeeper"),
+        ("hive.metastore.client.socket.timeout", "1Hour"),
+    ]);
+    let never = "[mysqld]\nrpl_semi_sync_master_timeout=18446744073709551615\n";
+    let (imported, scenario) =
+        import_files(&[("hive-site.xml", &site), ("my.cnf", never)]).unwrap();
+    assert_eq!(placed(&scenario)[1..], ["metastore metastore1", "metastore metastore2"]);
+    assert!(imported.toml.contains("= \"1h\"") && imported.toml.contains("= 4294967295"));
+    assert!(!imported.toml.contains("mariadb"), "no file has named a product");
+    let quorum = PATRONI.replace("mode: on", "mode: quorum");
+    let (imported, _) = import_files(&[("1.yml", &quorum)]).unwrap();
+    assert!(imported.toml.contains("\"synchronous_mode\" = true"), "{}", imported.toml);
+}
+
+#[test]
+fn galera_needs_no_advice_for_replicas_and_any_balancer_should_check() {
+    let words = Vocabulary::of(&Registry::builtin());
+    let finds = |files: &[(&str, &str)], rule: &str| {
+        let (Imported { said, .. }, scenario) = &import_files(files).unwrap();
+        let design = Design { scenario, said, words: &words, origin: Origin::Upstream };
+        check(&design).findings.iter().any(|found| found.rule.id == rule)
+    };
+    let site = hive_site(&[
+        ("hive.metastore.uris", "thrift://hms"),
+        ("javax.jdo.option.ConnectionURL", "jdbc:mysql://db1,db2,db3/hive"),
+    ]);
+    let warned = ["ON", "OFF"].map(|on| {
+        let my_cnf = format!("[galera]\nwsrep_on={on}\nwsrep_cluster_address=gcomm://db1,db2,db3");
+        finds(&[("hive-site.xml", &site), ("my.cnf", &my_cnf)], "statements/commits-do-not-wait")
+    });
+    assert_eq!(warned, [false, true]);
+    let unchecked = "listen sql\n server a a:21050\n server b b:21050\n";
+    assert!(finds(&[("haproxy.cfg", unchecked)], "statements/unchecked-servers"));
+}
