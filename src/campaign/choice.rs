@@ -12,7 +12,7 @@ use super::lead::{Lead, give_or_take};
 use super::year::{Split, Year, split_brains, years};
 use crate::engine::time::SimDuration;
 use crate::measure::quantile::beyond_max;
-use crate::runner::Record;
+use crate::runner::record::{Record, ServiceRecord};
 
 /// One design in a mean year: the services that every design has, all together.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,7 +79,8 @@ pub struct Advice {
     pub stays_away: Vec<(String, String)>,
     /// Disasters that others are charged with, and that did not strike it.
     pub spared: Vec<String>,
-    /// Disasters without a rate, which weigh nothing, after which some service does not come back.
+    /// Disasters without a rate, which weigh nothing, after which some service does not come back,
+    /// or writes are gone.
     pub unrated: Vec<String>,
     /// Of the best: the least change of one rate under which another one is.
     pub unless: Option<Unless>,
@@ -114,6 +115,8 @@ pub struct Decision {
     pub advice: Vec<Advice>,
     /// Services that are in no sum, since some design lacks them.
     pub unshared: Vec<String>,
+    /// Designs that no disaster with a rate has struck: of their years nothing is known.
+    pub unstruck: Vec<String>,
     /// Nobody has said what must hold.
     pub no_objectives: bool,
     /// Of the cell that has the fewest: what is rarer than they can show rules no design out.
@@ -186,8 +189,13 @@ pub fn decide(
     let of = |name: &str| years.iter().filter(|year| year.architecture == name).collect::<Vec<_>>();
     let has = |name: &str, service: &str| of(name).iter().any(|year| year.service == service);
     // Of a design that no disaster can strike nothing is known.
-    let struck = |offer: &&Offer<'_>| !of(offer.architecture).is_empty();
-    let offers: Vec<&Offer<'_>> = offers.iter().filter(struck).collect();
+    let cells = || comparison.plan.cells.iter().zip(&comparison.records);
+    let struck = |offer: &&Offer<'_>| {
+        let mut own = cells().filter(|(cell, _)| cell.architecture == offer.architecture);
+        own.any(|(cell, records)| cell.every.is_some() && !is_spared(records))
+    };
+    let (offers, unstruck): (Vec<&Offer<'_>>, Vec<_>) = offers.iter().partition(struck);
+    let unstruck = unstruck.iter().map(|offer| offer.architecture.to_owned()).collect();
     let everywhere =
         |year: &&&Year| offers.iter().all(|offer| has(offer.architecture, &year.service));
     let sum = |years: &[&&Year], of: fn(&Year) -> SimDuration| {
@@ -231,7 +239,6 @@ pub fn decide(
             choices.iter().filter(does_as_much).any(|other| other.beats(&choices[at]));
     }
 
-    let cells = || comparison.plan.cells.iter().zip(&comparison.records);
     let no_objectives = cells().all(|(cell, _)| cell.asked.objectives.is_empty());
     let keeps_all = |choice: &&Choice| {
         let mut own = cells().filter(|(cell, _)| cell.architecture == choice.architecture);
@@ -293,11 +300,31 @@ pub fn decide(
     let runs = comparison.records.iter().map(Vec::len).filter(|runs| 0 < *runs).min()?;
     let unshared = years.iter().filter(|year| !everywhere(&year)).map(|year| year.service.clone());
     let unshared = Vec::from_iter(BTreeSet::from_iter(unshared));
-    Some(Decision { currency: currency.to_owned(), choices, advice, unshared, no_objectives, runs })
+    Some(Decision {
+        currency: currency.to_owned(),
+        choices,
+        advice,
+        unshared,
+        unstruck,
+        no_objectives,
+        runs,
+    })
+}
+
+/// Whether no run was injured as planned, and nobody noticed what did strike.
+fn is_spared(records: &[Record]) -> bool {
+    let is_well = |one: &ServiceRecord| one.measure.unavailable.is_zero() && !is_harmed(one);
+    records.iter().all(|record| record.went_unharmed() && record.services.iter().all(is_well))
+}
+
+/// For good: it is not back, or writes are gone.
+fn is_harmed(one: &ServiceRecord) -> bool {
+    let age = one.measure.loss.and_then(|loss| loss.rpo);
+    one.measure.rto.censored() || age.is_some_and(|age| !age.is_zero())
 }
 
 /// What a design's year leaves out: disasters with a rate that did not strike it, and those without
-/// one after which it stays away.
+/// one that harm it for good.
 fn not_weighed(comparison: &Comparison, architecture: &str) -> (Vec<String>, Vec<String>) {
     let cells = || comparison.plan.cells.iter().zip(&comparison.records);
     let (mut spared, mut unrated) = (Vec::new(), Vec::new());
@@ -305,9 +332,9 @@ fn not_weighed(comparison: &Comparison, architecture: &str) -> (Vec<String>, Vec
         let was_run =
             cells().any(|(other, runs)| other.disaster == cell.disaster && !runs.is_empty());
         let mut services = records.iter().flat_map(|record| &record.services);
-        if cell.every.is_some() && was_run && records.iter().all(Record::went_unharmed) {
+        if cell.every.is_some() && was_run && is_spared(records) {
             spared.push(cell.disaster.clone());
-        } else if cell.every.is_none() && services.any(|one| one.measure.rto.censored()) {
+        } else if cell.every.is_none() && services.any(is_harmed) {
             unrated.push(cell.disaster.clone());
         }
     }
@@ -384,7 +411,8 @@ mod tests {
             cell.asked.objectives.retain(|_| cell.architecture != "qjm-stock");
         }
         let of = |design| not_weighed(&comparison, design);
-        assert_eq!(of("nfs-unfenced"), (vec!["jn-majority-loss".to_owned()], vec![]));
+        let loses = vec!["nn-host-power-loss".to_owned()];
+        assert_eq!(of("nfs-unfenced"), (vec!["jn-majority-loss".to_owned()], loses));
         assert_eq!(of("tutorial-sshfence"), (vec![], vec!["nn-host-power-loss".to_owned()]));
         let commands = vec![String::new(); comparison.plan.cells.len()];
         let offers = [Offer { architecture: "qjm-stock", bill: Bill::default() }];
@@ -449,5 +477,26 @@ mod tests {
         assert!(burnt.beats(&slow));
         let burnt = Choice { is_open: true, ..burnt };
         assert!(!burnt.beats(&slow) && slow.missed() < burnt.missed());
+    }
+
+    #[test]
+    fn a_design_that_nothing_struck_is_left_out_and_named() {
+        let mut comparison = sample::comparison(3);
+        let spared = "qjm-stock";
+        for (cell, records) in comparison.plan.cells.iter_mut().zip(&mut comparison.records) {
+            cell.every = Some(SimDuration::from_secs(31_557_600));
+            for record in records.iter_mut().filter(|_| cell.architecture == spared) {
+                record.faults.iter_mut().for_each(|fault| fault.at = None);
+                for ServiceRecord { measure, .. } in &mut record.services {
+                    (measure.unavailable, measure.loss) = (SimDuration::ZERO, None);
+                    measure.rto = Rto::Lasted(SimDuration::ZERO);
+                }
+            }
+        }
+        let commands = vec![String::new(); comparison.plan.cells.len()];
+        let offer = |architecture| Offer { architecture, bill: Bill::default() };
+        let offers = ["tutorial-sshfence", spared].map(offer);
+        let decision = decide(&comparison, &commands, (&offers, None), "EUR").unwrap();
+        assert_eq!((decision.choices.len(), decision.unstruck), (1, vec![spared.to_owned()]));
     }
 }

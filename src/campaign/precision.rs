@@ -17,7 +17,7 @@ use crate::engine::time::SimDuration;
 pub const STEP: u64 = 20;
 
 /// Nobody cares for less.
-const NEGLIGIBLE: SimDuration = SimDuration::from_secs(1);
+const NEGLIGIBLE: SimDuration = SimDuration::from_millis(500);
 
 /// Whether each median RTO is known to so many percent, to both sides, and to so many points how
 /// often writes are lost and roles are held twice.
@@ -37,9 +37,9 @@ fn is_known(share: &Share, points: u64) -> bool {
 }
 
 fn is_narrow(Quantile { at, lower, upper }: &Quantile<Rto>, percent: u64) -> bool {
-    let width = upper.span().saturating_sub(lower.span());
-    let allowed = at.span().scaled(2 * percent, 100).max(NEGLIGIBLE);
-    lower == upper || (!upper.censored() && width <= allowed)
+    let far = at.span().saturating_sub(lower.span()).max(upper.span().saturating_sub(at.span()));
+    let allowed = at.span().scaled(percent, 100).max(NEGLIGIBLE);
+    lower == upper || (!upper.censored() && far <= allowed)
 }
 
 #[cfg(test)]
@@ -59,10 +59,10 @@ mod tests {
     fn an_interval_is_narrow_beside_its_median_or_for_anybody() {
         let rto = |ms| Rto::Lasted(SimDuration::from_millis(ms));
         let narrow = |lower, upper| is_narrow(&Quantile { at: rto(60_000), lower, upper }, 10);
-        assert!(narrow(rto(55_000), rto(67_000)));
-        assert!(!narrow(rto(54_000), rto(67_000)));
+        assert!(narrow(rto(54_000), rto(66_000)));
+        assert!(!narrow(rto(59_000), rto(67_000)) && !narrow(rto(53_000), rto(61_000)));
         let never = Rto::LongerThan(SimDuration::from_secs(60));
         assert!(narrow(never, never) && !narrow(rto(59_000), never));
-        assert!(is_narrow(&Quantile { at: rto(100), lower: rto(0), upper: rto(900) }, 10));
+        assert!(is_narrow(&Quantile { at: rto(100), lower: rto(0), upper: rto(600) }, 10));
     }
 }

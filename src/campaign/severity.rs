@@ -136,7 +136,8 @@ pub fn standings(summary: &Summary) -> Vec<Standing> {
             found.len() - 1
         });
         let (severity, standing) = (cell.severity(), &mut found[at]);
-        if severity.is_none() {
+        let is_unstruck = cell.services.iter().all(|one| one.runs == cell.unharmed);
+        if severity.is_none() || is_unstruck && severity == Some(Severity::Unnoticed) {
             continue;
         }
         standing.of += 1;

@@ -50,6 +50,8 @@ pub struct Judgement {
     pub architecture: String,
     /// The disaster.
     pub disaster: String,
+    /// The service, or what a split brain is of.
+    pub of: String,
     /// `Some(true)`: worse; `None`: too few runs to say.
     pub worse: Option<bool>,
     /// Both values, for people.
@@ -79,6 +81,7 @@ pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
                     disaster: cell.disaster.clone(),
                     worse,
                     claim: format!("{} of {what}: {claim}", criterion.name()),
+                    of: what,
                 });
             }
         }

@@ -11,9 +11,9 @@ use std::sync::{Arc, OnceLock};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::Failure;
 use super::common::complain;
 use super::kept::Kept;
+use super::{Failure, Outcome};
 use crate::campaign::compare::{Cell, Comparison, Plan, compare};
 use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
@@ -86,17 +86,43 @@ pub(super) fn replicate(
     Ok(comparison)
 }
 
-/// Set by Ctrl-C.
+/// Refuses a design of a file that lacks a service even if nothing fails.
+pub(super) fn serves_when_calm(
+    (design, file): (&Scenario, &str),
+    registry: &Registry,
+    (seed, reproduce): (u64, String),
+) -> Outcome {
+    let bad = |why: String| Failure::BadInput(format!("{file}: {why}"));
+    let (design, registry) = (Arc::new(design.clone()), Arc::new(registry.clone()));
+    let calm = Session::open(design, registry, seed, Watch::default()).map_err(bad)?;
+    let calm = super::caught(reproduce, || Ok(calm.finish()))?;
+    calm.services.iter().find(|one| one.measure.rto.censored()).map_or(Ok(()), |away| {
+        Err(bad(format!("{} is away though nothing fails; `hadr run` shows why", away.name)))
+    })
+}
+
+/// Set by Ctrl-C; a second one ends the program.
 pub(super) fn stopped_by_user() -> Arc<AtomicBool> {
     static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();
     let stop = STOP.get_or_init(|| {
         let stop = Arc::new(AtomicBool::new(false));
-        let flag = stop.clone();
+        let (flag, mut is_second) = (stop.clone(), false);
         // Where another handler is set, Ctrl-C does what that one does.
-        let _ours = ctrlc::set_handler(move || flag.store(true, Ordering::Relaxed));
+        let _ours = ctrlc::set_handler(move || {
+            if std::mem::replace(&mut is_second, true) {
+                std::process::exit(130);
+            }
+            flag.store(true, Ordering::Relaxed);
+            complain("runs that are under way are finished; once more to quit at once");
+        });
         stop
     });
     stop.clone()
+}
+
+/// Whether the user has ended a campaign before its time.
+pub(super) fn was_stopped() -> bool {
+    stopped_by_user().load(Ordering::Relaxed)
 }
 
 pub(super) fn progress_bar(runs: u64, quiet: bool) -> ProgressBar {

@@ -9,10 +9,10 @@ use std::sync::atomic::AtomicBool;
 
 use clap::{Args, ValueEnum};
 
-use super::common::{OutputStyle, SetArgs, quoted};
+use super::common::{OutputStyle, SetArgs, print, quoted};
 use super::files::Disk;
 use super::import::UpstreamArgs;
-use super::{Failure, Outcome};
+use super::{Failure, Outcome, lines};
 use crate::campaign::pool::Pool;
 use crate::check::{Checked, Design, Finding, Origin, Severity, check};
 use crate::report::{self, check_json, check_text};
@@ -224,12 +224,17 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
         subject.prove(&mut checked, registry)?;
     }
     let paint = args.style.paint();
-    args.style.print(&match args.format {
-        Form::Text => check_text::check(&checked, &subject.title, paint),
-        Form::Json => report::pretty(&check_json::json(&checked, &subject.title)),
-        Form::Sarif => report::pretty(&check_json::sarif(&checked)),
-        Form::Github => check_json::github(&checked),
-    });
+    if matches!(args.format, Form::Sarif | Form::Github) {
+        for finding in &mut checked.findings {
+            finding.at = finding.at.take().and_then(|at| lines::on_disk(at, &subject.path));
+        }
+    }
+    match args.format {
+        Form::Text => args.style.print(&check_text::check(&checked, &subject.title, paint)),
+        Form::Json => print(&report::pretty(&check_json::json(&checked, &subject.title))),
+        Form::Sarif => print(&report::pretty(&check_json::sarif(&checked))),
+        Form::Github => print(&check_json::github(&checked)),
+    }
     let unproved = checked
         .findings
         .iter()

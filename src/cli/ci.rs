@@ -9,8 +9,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::Outcome;
 use super::common::{complain, write_file};
+use super::{Failure, Outcome};
 use crate::report::pretty;
 use crate::report::told::{Told, annotations, junit, sarif, summary};
 
@@ -27,7 +27,31 @@ pub(super) struct CiArgs {
     sarif: Option<PathBuf>,
 }
 
+/// What a run breaks that panics, or whose program fails.
+pub(super) const RUNS_TO_ITS_END: &str = "model/runs-to-its-end";
+
+/// What is told of a file that could not be judged.
+pub(super) fn aborted(failure: &Failure, file: &str, reproduce: String) -> Told {
+    let claim = match failure {
+        Failure::BadInput(why) => why.lines().next().unwrap_or_default(),
+        Failure::Bug(_) | Failure::Status(_) => "a run ended in an assertion",
+    };
+    let (name, file) = (file.to_string(), file.to_string());
+    let property = Some(RUNS_TO_ITS_END.to_string());
+    Told { name, file, line: 1, property, claim: claim.to_string(), reproduce, ..Told::default() }
+}
+
 impl CiArgs {
+    /// A campaign that has not come to its end leaves no job without its reports.
+    pub(super) fn or_tell<T>(
+        &self,
+        done: Result<T, Failure>,
+        file: &str,
+        reproduce: String,
+    ) -> Result<T, Failure> {
+        done.or_else(|failure| self.tell(&[aborted(&failure, file, reproduce)]).and(Err(failure)))
+    }
+
     /// Whether a file is to be written.
     pub(super) const fn is_asked(&self) -> bool {
         self.junit.is_some() || self.sarif.is_some()

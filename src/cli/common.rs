@@ -4,6 +4,7 @@
 //! Never here: a command.
 //! Modelled on: ripgrep's grouped flags; <https://no-color.org>.
 
+use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
 use std::path::Path;
 use std::sync::Arc;
@@ -107,12 +108,13 @@ pub(super) fn span(text: &str) -> Result<SimDuration, String> {
     parse_span(text, Some(Unit::Secs))
 }
 
-/// To stdout; a closed pipe is nobody's mistake.
+/// To stdout. A closed pipe is nobody's mistake; what a full disk has cut short must not pass.
 pub(super) fn print(text: &str) {
-    let mut out = std::io::stdout().lock();
-    let _closed = out.write_all(text.as_bytes());
-    if !text.ends_with('\n') {
-        let _closed = out.write_all(b"\n");
+    let end = if text.ends_with('\n') { "" } else { "\n" };
+    let written = write!(std::io::stdout().lock(), "{text}{end}");
+    if let Some(error) = written.err().filter(|one| one.kind() != std::io::ErrorKind::BrokenPipe) {
+        complain(&format!("error: standard output cannot be written: {error}"));
+        std::process::exit(2);
     }
 }
 
@@ -128,10 +130,17 @@ pub(super) fn read(path: &str, sets: &SetArgs, words: &Vocabulary) -> Result<Doc
     Ok(loaded.map_err(|complaint| Failure::BadInput(complaint.to_string()))?.document)
 }
 
-/// Lists the keys of a file that no model reads. What else is wrong with it, its reader says.
-pub(super) fn tell_unused(path: &str, words: &Vocabulary) {
-    for unused in load(path, &[], &Disk, words).map(|loaded| loaded.unused).unwrap_or_default() {
-        complain(&format!("unused: {unused}"));
+/// Lists once each key of some designs that no model reads. What else is wrong with them, their
+/// reader says.
+pub(super) fn tell_unused(designs: &[(&str, &SetArgs)], words: &Vocabulary) {
+    let mut told = BTreeSet::new();
+    for (path, set) in designs {
+        let sets = Vec::from_iter(set.sets.iter().filter(|set| !is_of_disaster(set)).cloned());
+        let unused = load(path, &sets, &Disk, words).map(|loaded| loaded.unused);
+        for unused in unused.unwrap_or_default().into_iter().filter(|one| told.insert(one.clone()))
+        {
+            complain(&format!("unused: {unused}"));
+        }
     }
 }
 

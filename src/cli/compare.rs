@@ -8,31 +8,29 @@ use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use clap::{Args, value_parser};
 
 use super::builtin;
-use super::campaign::{Manner, replicate, stopped_by_user};
+use super::campaign::{Manner, replicate, serves_when_calm};
 use super::ci::CiArgs;
 use super::common::{
     Format, OutputArgs, SetArgs, complain, has_faults, quoted, read, read_assumed, read_half,
     read_scenario, tell_unused, write_files,
 };
 use super::kept::Kept;
-use super::parts::{Campaign, PartArgs};
-use super::{Failure, Outcome, compare_page, lines};
+use super::parts::{Campaign, PartArgs, input};
+use super::{Failure, Outcome, compare_gate, compare_page};
 use crate::campaign::bill::bill;
 use crate::campaign::choice::{Offer, decide};
 use crate::campaign::compare::{Cell, Comparison, Plan};
 use crate::campaign::precision;
 use crate::campaign::summary::{Summary, summarize};
-use crate::campaign::worse::{self, Criterion};
+use crate::campaign::worse::Criterion;
 use crate::engine::time::SimDuration;
 use crate::report;
 use crate::report::compare_page::Language;
 use crate::report::run_text::Shown;
-use crate::report::told::Told;
 use crate::runner::objectives::Asked;
 use crate::runner::{Record, check_commands};
 use crate::scenario::model::Disaster;
@@ -69,8 +67,9 @@ pub(super) struct CompareArgs {
           value_parser = value_parser!(u64).range(..1 << 63))]
     pub(super) seed: u64,
 
-    /// Stop as soon as each median RTO is known to so many percent, and to so many points how often
-    /// writes are lost or split brain comes about; after --runs at the latest
+    /// Stop as soon as each median RTO is known to so many percent (or half a second) to both
+    /// sides, and to so many points how often writes are lost or split brain comes about; after
+    /// --runs at the latest. It does not wait for objectives or the baseline to be decided
     #[arg(
         long,
         value_name = "PERCENT",
@@ -316,13 +315,9 @@ impl CompareArgs {
 
     /// Runs the whole grid, but for what an interrupted campaign has left in its folder.
     fn resume(&self, grid: &Grid, registry: Registry) -> Result<Comparison, Failure> {
-        let scenarios = Vec::from_iter(grid.cells.iter().map(|cell| &cell.scenario));
-        let kept = Kept::open(&self.folder.out, self.parts.part(), &format!("{scenarios:?}"));
-        let found = self.simulate(grid, registry, Some(&kept))?;
-        if !stopped_by_user().load(Ordering::Relaxed) {
-            kept.forget();
-        }
-        Ok(found)
+        let inputs = Vec::from_iter(grid.scenarios.iter().map(|one| one.as_deref().map(input)));
+        let kept = Kept::open(&self.folder.out, self.parts.part(), &format!("{inputs:?}"));
+        self.simulate(grid, registry, Some(&kept))
     }
 
     /// Runs the whole grid.
@@ -344,9 +339,13 @@ impl CompareArgs {
         let step = self.precision.map_or(self.runs, |_| precision::STEP.min(self.runs));
         let mut found = run(self.seed, step)?;
         let mut asked = step;
-        while asked < self.runs && found.plan.runs == asked {
-            let enough = |percent| precision::is_reached(&summarize(&found), percent);
-            if self.precision.is_some_and(enough) {
+        while let Some(percent) = self.precision.filter(|_| found.plan.runs == asked) {
+            let is_reached = precision::is_reached(&summarize(&found), percent);
+            if is_reached || asked == self.runs {
+                let is = if is_reached { "is" } else { "is not" };
+                if !(is_reached && quiet) {
+                    complain(&format!("--precision {percent} {is} reached after {asked} runs"));
+                }
                 break;
             }
             let step = precision::STEP.min(self.runs - asked);
@@ -354,89 +353,6 @@ impl CompareArgs {
             asked += step;
         }
         Ok(found)
-    }
-
-    /// What became of the objectives of each cell that has some.
-    fn objectives(&self, summary: &Summary, designs: &[Design]) -> Vec<Told> {
-        let told = summary.cells.iter().filter_map(|cell| {
-            let design = designs.iter().find(|design| design.scenario.name == cell.architecture)?;
-            let missed = cell.missed.iter().map(|missed| missed.claim.clone());
-            let open: Vec<_> =
-                missed.chain(cell.undecided.iter().map(ToString::to_string)).collect();
-            let property = cell.missed.first().map(|missed| missed.property);
-            let property = property.or((!open.is_empty()).then_some(Told::INCONCLUSIVE));
-            let is_asked = !design.scenario.objectives.is_empty() && cell.not_applicable.is_none();
-            is_asked.then(|| Told {
-                name: format!("{} under {}: objectives", cell.architecture, cell.disaster),
-                file: design.file.clone(),
-                line: 1,
-                property: property.map(str::to_string),
-                claim: if open.is_empty() { "all are kept".to_string() } else { open.join("; ") },
-                reproduce: self.reproduce(),
-                fingerprint: String::new(),
-            })
-        });
-        told.collect()
-    }
-
-    /// Whether a design does worse than the baseline.
-    fn judge(&self, summary: &Summary, designs: &[Design], words: &Vocabulary) -> Outcome {
-        let judged = worse::judge(summary, &self.fail_if_worse);
-        if judged.is_empty() && !self.fail_if_worse.is_empty() {
-            complain("not decided: nothing was measured of both the baseline and another design");
-            return Err(Failure::Status(3));
-        }
-        let told = judged.iter().map(|one| {
-            let is_bad = one.worse != Some(false);
-            let design = designs.iter().find(|design| design.scenario.name == one.architecture);
-            let file = design.map_or("", |design| &design.file);
-            let (file, line) =
-                lines::of_change(file, self.baseline.as_deref().unwrap_or(""), words);
-            Told {
-                name: format!(
-                    "{} under {}: {}",
-                    one.architecture,
-                    one.disaster,
-                    one.criterion.name()
-                ),
-                file,
-                line,
-                property: is_bad.then(|| format!("baseline/{}", one.criterion.name())),
-                claim: one.claim.clone(),
-                reproduce: self.reproduce(),
-                fingerprint: String::new(),
-            }
-        });
-        let objectives = self.objectives(summary, designs);
-        for one in objectives.iter().filter(|one| self.output.style.quiet && one.property.is_some())
-        {
-            complain(&format!("{}: {}", one.name, one.claim));
-        }
-        let is_gate = !(judged.is_empty() && objectives.is_empty());
-        let is_missed = summary.cells.iter().any(|cell| !cell.missed.is_empty());
-        let is_cut_short = is_gate && !is_missed && stopped_by_user().load(Ordering::Relaxed);
-        self.ci.tell(&told.chain(objectives).collect::<Vec<_>>())?;
-        for one in judged.iter().filter(|one| one.worse != Some(false)) {
-            let is = if one.worse.is_some() { "worse than the baseline" } else { "not decided" };
-            complain(&format!("{} under {}: {is}: {}", one.architecture, one.disaster, one.claim));
-        }
-        match (
-            judged.iter().any(|one| one.worse == Some(true)),
-            judged.iter().all(|one| one.worse.is_some()),
-        ) {
-            (true, _) => Err(Failure::Status(1)),
-            (false, false) => Err(Failure::Status(3)),
-            (false, true) if is_cut_short => {
-                complain("not decided: it was stopped");
-                Err(Failure::Status(3))
-            }
-            (false, true) => {
-                if !judged.is_empty() {
-                    complain("no worse than the baseline");
-                }
-                Ok(())
-            }
-        }
     }
 }
 
@@ -455,8 +371,8 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     }
     let grid = args.grid(&registry)?;
     let words = Vocabulary::of(&registry);
-    for design in grid.designs.iter().filter(|_| !args.output.style.quiet) {
-        tell_unused(&design.file, &words);
+    if !args.output.style.quiet {
+        tell_unused(&Vec::from_iter(grid.designs.iter().map(|one| (&*one.file, &one.set))), &words);
     }
     if grid.scenarios.iter().all(Option::is_none) {
         let why = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());
@@ -465,15 +381,32 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     }
     let campaign = Campaign {
         command: args.reproduce(),
-        inputs: grid.scenarios.iter().flatten().map(|scenario| scenario.hash).collect(),
+        inputs: grid.scenarios.iter().flatten().map(|scenario| input(scenario)).collect(),
         pieces: args.runs,
         registry: &registry,
         out: (&args.folder.out, &args.output.style),
     };
     let run = || Ok(args.resume(&grid, registry.clone())?.into_replications());
-    let Some(replications) = args.parts.gather(&campaign, run)? else { return Ok(()) };
+    let gathered = args.parts.gather(&campaign, run);
+    let gathered = args.ci.or_tell(gathered, &grid.designs[0].file, args.reproduce())?;
+    let Some(replications) = gathered else { return Ok(()) };
     let plan = Plan { cells: grid.cells.clone(), root: args.seed, runs: args.runs };
-    tell(args, &grid, &Comparison::of(plan, replications), registry)
+    let comparison = Comparison::of(plan, replications);
+    for Design { scenario, file, .. } in &grid.designs {
+        // Else each disaster is blamed for it. Only who acknowledged nothing is run once more.
+        if scenario.is_architecture() && has_idle_service(&comparison, &scenario.name) {
+            serves_when_calm((scenario, file), &registry, (args.seed, args.reproduce()))?;
+        }
+    }
+    tell(args, &grid, &comparison, registry)
+}
+
+/// Whether a service of a design was away for good in some run, and never there.
+fn has_idle_service(comparison: &Comparison, design: &str) -> bool {
+    let cells = comparison.plan.cells.iter().zip(&comparison.records);
+    let records = cells.filter(|(cell, _)| cell.architecture == design).flat_map(|(_, runs)| runs);
+    let mut services = records.flat_map(|record| &record.services);
+    services.any(|one| one.measure.acked == 0 && one.measure.rto.censored())
 }
 
 /// Fills the folder, prints, and judges.
@@ -486,6 +419,9 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
     let offers = (&*offers.collect::<Vec<_>>(), args.baseline.as_ref().map(|_| BASELINE));
     let decision = decide(comparison, &grid.commands, offers, &prices.currency);
     let summary = Summary { decision, ..summarize(comparison) };
+    if summary.decision.is_none() && !summary.years.is_empty() && !args.output.style.quiet {
+        complain("no bills and no advice: no service is in all designs, or nothing has struck any");
+    }
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let plots = report::plots::plots(&summary);
     let csv = report::runs_csv::runs(comparison);
@@ -507,6 +443,7 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
         files.push((format!("plots/{}.svg", plot.name), plot.svg.clone().into_bytes()));
     }
     write_files(&args.folder.out, &files)?;
+    args.parts.written(&args.folder.out);
     match args.output.format {
         Format::Text => {
             let shown = Shown { paint: args.output.paint(), details: args.details };
@@ -518,7 +455,7 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
         }
         Format::Json => args.output.print(&json),
     }
-    args.judge(&summary, &grid.designs, &words)?;
+    compare_gate::judge(args, &summary, &grid.designs, &words)?;
     match summary.verdict().exit_status() {
         0 => Ok(()),
         status => Err(Failure::Status(status)),

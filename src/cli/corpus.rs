@@ -7,7 +7,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::ci::CiArgs;
+use super::ci::{CiArgs, aborted};
 use super::common::{SetArgs, complain, print, read_scenario, replay_of};
 use super::which::WhichRun;
 use super::{Failure, Outcome, compare};
@@ -20,6 +20,9 @@ use crate::runner::{Record, Watch};
 use crate::scenario::Vocabulary;
 use crate::scenario::model::{Expect, ExpectedVerdict, Finding, Scenario};
 use crate::systems::Registry;
+
+/// How often a run is repeated that no longer breaks its property.
+const REPEATS: usize = 4;
 
 /// Whether a file is a finding or a folder of them.
 pub(super) fn is_corpus(path: &str) -> bool {
@@ -42,18 +45,24 @@ pub(super) fn judge(path: &str, ci: &CiArgs, registry: &Registry) -> Outcome {
             "no [finding], which `hadr fuzz` writes, and no [expect]; `hadr run` runs the rest";
         return Err(Failure::BadInput(format!("{path}: {why}")));
     }
-    let mut all = Vec::new();
+    let (mut all, mut failure) = (Vec::new(), None);
     for (file, scenario) in &read {
         let file = &*file.to_string_lossy();
         let told = match &scenario.finding {
-            Some(finding) => one(file, (finding, scenario), registry)?,
-            None => case(file, scenario, registry)?,
+            Some(finding) => one(file, (finding, scenario), registry),
+            None => case(file, scenario, registry),
         };
+        let told = told.unwrap_or_else(|why| {
+            let told = aborted(&why, file, replay_of(Path::new(file)));
+            failure.get_or_insert(why);
+            told
+        });
         let word = if told.property.is_none() { "ok  " } else { "FAIL" };
         print(&format!("{word} {}: {}", told.file, told.claim));
         all.push(told);
     }
     ci.tell(&all)?;
+    failure.map_or(Ok(()), Err)?;
     let unexpected: Vec<&str> = all.iter().filter_map(|told| told.property.as_deref()).collect();
     if unexpected.is_empty() {
         return Ok(());
@@ -124,8 +133,16 @@ fn one(
 ) -> Result<Told, Failure> {
     let scenario_file = file.to_string();
     let which = WhichRun { scenario: scenario_file, ..WhichRun::default() };
-    let record = which.simulate(registry.clone(), Watch::default())?.record;
-    let (unexpected, outcome) = outcome(finding, &record, scenario);
+    let run = || which.simulate(registry.clone(), Watch::default()).map(|done| done.record);
+    let record = run()?;
+    let (mut unexpected, mut outcome) = outcome(finding, &record, scenario);
+    // A user's process that looks at a clock or throws dice is not mended by being lucky.
+    let is_another = finding.digests[1] != hex(record.history_digest);
+    for _ in 0..REPEATS {
+        if unexpected.is_none() && is_another && run()?.digest != record.digest {
+            (unexpected, outcome) = (Some(Told::INCONCLUSIVE), "it is not deterministic".into());
+        }
+    }
     Ok(Told {
         name: scenario.name.clone(),
         file: file.to_string(),

@@ -31,10 +31,7 @@ pub(super) struct Kept<T> {
 impl<T: Clone + Serialize + DeserializeOwned> Kept<T> {
     /// Takes over what lies in a folder, if it is of the same campaign and the same program.
     pub(super) fn open(folder: &Path, part: Part, campaign: &str) -> Kept<T> {
-        let path = folder.join(match part {
-            Part::WHOLE => "finished.jsonl".to_string(),
-            Part { nth, of } => format!("finished-{}-of-{of}.jsonl", nth + 1),
-        });
+        let path = path(folder, part);
         let program = std::env::current_exe().and_then(std::fs::read).unwrap_or_default();
         let head = format!("[{},{}]\n", hash(campaign.as_bytes()), hash(&program));
         let text = std::fs::read(&path).unwrap_or_default();
@@ -82,11 +79,18 @@ impl<T: Clone + Serialize + DeserializeOwned> Kept<T> {
         }
         Ok(file)
     }
+}
 
-    /// The campaign is whole.
-    pub(super) fn forget(self) {
-        let _gone = std::fs::remove_file(self.path);
-    }
+fn path(folder: &Path, part: Part) -> PathBuf {
+    folder.join(match part {
+        Part::WHOLE => "finished.jsonl".to_string(),
+        Part { nth, of } => format!("finished-{}-of-{of}.jsonl", nth + 1),
+    })
+}
+
+/// The campaign's results are written.
+pub(super) fn forget(folder: &Path, part: Part) {
+    let _gone = std::fs::remove_file(path(folder, part));
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@
 use std::path::Path;
 
 use super::files::Disk;
-use crate::scenario::{FileReader, Said, Vocabulary, load};
+use crate::scenario::{FileReader, Said, Spot, Vocabulary, load};
 
 /// A file, and a line of it from 1.
 pub(super) type Line = (String, usize);
@@ -43,4 +43,10 @@ pub(super) fn of_finding(file: &str) -> usize {
     let bytes = Disk.read(file).unwrap_or_default();
     let at = String::from_utf8_lossy(&bytes).lines().position(|line| line.trim() == "[finding]");
     at.map_or(1, |at| at + 1)
+}
+
+/// A spot; for one in `--set` or in a built-in file, the top of the scenario.
+pub(super) fn on_disk(at: Spot, scenario: &str) -> Option<Spot> {
+    let top = Spot { file: scenario.to_string(), line: 1, column: 1, width: 1 };
+    [at, top].into_iter().find(|spot| Path::new(&spot.file).is_file())
 }

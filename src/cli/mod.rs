@@ -10,6 +10,7 @@ mod check;
 mod ci;
 mod common;
 mod compare;
+mod compare_gate;
 mod compare_page;
 mod corpus;
 mod diff;

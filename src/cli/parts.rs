@@ -12,11 +12,14 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::Failure;
+use super::campaign::was_stopped;
 use super::common::{OutputStyle, write_file};
 use super::compare::models;
-use super::kept::Kept;
+use super::kept::{Kept, forget};
 use crate::campaign::part::{Part, interleave};
+use crate::engine::digest::hash;
 use crate::report::shard::{self, Shard};
+use crate::scenario::Scenario;
 use crate::systems::Registry;
 
 /// Flags of every campaign that can be cut.
@@ -52,6 +55,12 @@ pub(super) struct Campaign<'a> {
     pub(super) out: (&'a Path, &'a OutputStyle),
 }
 
+/// What a record depends on, beside its seed: objectives are judged with each run.
+pub(super) fn input(scenario: &Scenario) -> u64 {
+    let objectives = Vec::from_iter(scenario.objectives.iter().map(|one| &one.text));
+    hash(format!("{} {objectives:?}", scenario.hash).as_bytes())
+}
+
 impl PartArgs {
     /// What is to be run here.
     pub(super) fn part(&self) -> Part {
@@ -68,14 +77,16 @@ impl PartArgs {
         run: impl FnOnce(&Kept<K>) -> Result<Vec<T>, Failure>,
     ) -> Result<Option<Vec<T>>, Failure> {
         self.gather(campaign, || {
-            let Campaign { command, inputs, pieces, out: (folder, _), .. } = campaign;
-            let kept = Kept::open(folder, self.part(), &format!("{command} {inputs:?}"));
-            let done = run(&kept)?;
-            if done.len() as u64 == self.part().size(*pieces) {
-                kept.forget();
-            }
-            Ok(done)
+            let Campaign { command, inputs, out: (folder, _), .. } = campaign;
+            run(&Kept::open(folder, self.part(), &format!("{command} {inputs:?}")))
         })
+    }
+
+    /// Results are written: unless runs are missing in them, nobody needs those that were kept.
+    pub(super) fn written(&self, folder: &Path) {
+        if self.merged.is_empty() && !was_stopped() {
+            forget(folder, self.part());
+        }
     }
 
     /// All pieces; `run` makes those of [`Self::part`]. `None`: it was a part, and is kept.
@@ -92,7 +103,8 @@ impl PartArgs {
             "inputs": campaign.inputs,
         });
         if let Some((_, first)) = self.merged.first() {
-            if first.asked != asked {
+            // The command is the parts' own, but for what `merge` was told: other prices.
+            if ["version", "models", "inputs"].iter().any(|key| first.asked[key] != asked[key]) {
                 return Err(bad(
                     "the scenarios or hadr itself have changed since the parts were run",
                 ));
@@ -107,12 +119,13 @@ impl PartArgs {
         let pieces = run()?;
         let Some(part) = self.shard else { return Ok(Some(pieces)) };
         if (pieces.len() as u64) < part.size(campaign.pieces) {
-            return Err(bad("the part is not finished, and nothing is kept"));
+            return Err(bad("the part is not finished, and has no file yet"));
         }
         let text = shard::write(&asked, part, &pieces);
         let (folder, style) = campaign.out;
         let path = folder.join(format!("shard-{}-of-{}.jsonl", part.nth + 1, part.of));
         write_file(&path, text.map_err(|error| bad(&format!("the part: {error}")))?)?;
+        self.written(folder);
         style.print(&path.display().to_string());
         Ok(None)
     }

@@ -165,7 +165,7 @@ fn first_difference(again: &WhichRun, registry: Registry) -> Outcome {
             break;
         }
     }
-    complain("two runs of this version agree: a model has changed since the file was stored");
+    complain("two runs of this version agree: the scenario or a model has changed since");
     Ok(())
 }
 

@@ -48,7 +48,7 @@ pub(super) struct RunArgs {
 
 pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     if !args.output.style.quiet {
-        tell_unused(&args.which.scenario, &Vocabulary::of(&registry));
+        tell_unused(&[(&args.which.scenario, &args.which.set)], &Vocabulary::of(&registry));
     }
     let watch = Watch {
         story: true,

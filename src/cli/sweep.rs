@@ -10,10 +10,10 @@ use std::sync::Arc;
 
 use clap::Args;
 
-use super::campaign::{Manner, replicate};
+use super::campaign::{Manner, replicate, was_stopped};
 use super::common::{OutputStyle, SetArgs, complain, is_of_disaster, quoted, read, write_files};
 use super::kept::Kept;
-use super::parts::{Campaign, PartArgs};
+use super::parts::{Campaign, PartArgs, input};
 use super::{Failure, Outcome, screening};
 use crate::campaign::compare::{Cell, Comparison, Plan};
 use crate::campaign::part::Part;
@@ -169,7 +169,8 @@ impl SweepArgs {
             let name = chosen().map(|(axis, at)| axis.values[*at].as_str()).collect::<Vec<_>>();
             scenarios.push((name.join(" · "), self.scenario(&sets, words)?));
         }
-        let campaign = self.campaign(scenarios.iter().map(|(_, one)| one.hash).collect(), registry);
+        let campaign =
+            self.campaign(scenarios.iter().map(|(_, one)| input(one)).collect(), registry);
         let plan = self.plan(&scenarios, (self.seed, self.runs));
         let run =
             |kept: &_| self.simulate(scenarios, (plan.clone(), self.parts.part()), kept, registry);
@@ -183,13 +184,16 @@ impl SweepArgs {
             files.push((format!("{name}.svg"), svg.into_bytes()));
         }
         write_files(&self.out, &files)?;
+        self.parts.written(&self.out);
         let names: Vec<&str> = self.over.iter().map(Axis::name).collect();
         self.style.print(&report::sweep_text::table(&summary, &names, self.style.paint()));
         self.style.print(&format!("repeat it: {}", self.reproduce()));
         let written: Vec<&str> = files.iter().map(|(name, _)| name.as_str()).collect();
         self.style.print(&format!("written to {}: {}", self.out.display(), written.join(", ")));
         match summary.verdict().exit_status() {
-            0 if summary.cells.iter().any(|cell| 0 < cell.unharmed) => Err(Failure::Status(3)),
+            0 if was_stopped() || summary.cells.iter().any(|cell| 0 < cell.unharmed) => {
+                Err(Failure::Status(3))
+            }
             0 => Ok(()),
             status => Err(Failure::Status(status)),
         }
@@ -204,7 +208,7 @@ impl SweepArgs {
         words: &Vocabulary,
     ) -> Result<Vec<Vec<Record>>, Failure> {
         let mut walked = Vec::new();
-        for nth in self.parts.part().numbers(self.runs) {
+        for nth in self.parts.part().numbers(self.runs).take_while(|_| !was_stopped()) {
             let mut scenarios = Vec::new();
             for step in trajectory(knobs.len(), nth) {
                 scenarios.push((String::new(), self.scenario(&step.sets(knobs), words)?));
@@ -222,7 +226,7 @@ impl SweepArgs {
             let message = "the design sets no number below `config` that could be turned";
             return Err(Failure::BadInput(message.to_string()));
         }
-        let campaign = self.campaign(vec![self.scenario(&[], words)?.hash], registry);
+        let campaign = self.campaign(vec![input(&self.scenario(&[], words)?)], registry);
         let walked =
             self.parts.resume(&campaign, |kept: &_| self.walk(&knobs, kept, registry, words))?;
         let Some(walked) = walked else { return Ok(()) };
@@ -230,6 +234,10 @@ impl SweepArgs {
             self.style.print(&report::sweep_text::ranking(&ranking, self.style.paint()));
         }
         self.style.print(&format!("repeat it: {}", self.reproduce()));
+        self.parts.written(&self.out);
+        if was_stopped() {
+            return Err(Failure::Status(3));
+        }
         if walked.iter().flatten().any(Record::went_unharmed) {
             complain("inconclusive: in some runs no fault struck, or one came too late");
             return Err(Failure::Status(3));

@@ -31,14 +31,14 @@ enum Form {
     Perfetto,
     /// A log with vector clocks for ShiViz, which is at its best below 1,000 events: see --past
     Shiviz,
-    /// A Jepsen history of requests in EDN, for Elle and Knossos
+    /// A Jepsen history of requests in EDN: times and outcomes, no keys or values
     Edn,
 }
 
 /// Show a run event by event, draw it, or export it for a trace viewer
 ///
 /// In place of a scenario, a run.json that `hadr run --out` wrote will do: its run is repeated.
-/// Without --from and --to the worst outage is shown, with a second before and after.
+/// Without --from, --to and --past the worst outage is shown, with a second before and after.
 #[derive(Args)]
 pub(super) struct TraceArgs {
     #[command(flatten)]
@@ -60,7 +60,7 @@ pub(super) struct TraceArgs {
     #[arg(long, value_name = "TIME", value_parser = moment, help_heading = "Filter")]
     to: Option<SimTime>,
 
-    /// Only what led to this event: its number as the text shows it
+    /// Only what led to this event: its number as `hadr trace` shows it
     #[arg(long, value_name = "EVENT", help_heading = "Filter")]
     past: Option<u64>,
 
@@ -71,7 +71,7 @@ pub(super) struct TraceArgs {
     /// Show instead where the history of this other run parts from it: a scenario, a finding or a
     /// run.json
     #[arg(long, value_name = "FILE", help_heading = "Output")]
-    #[arg(conflicts_with_all = ["format", "output"])]
+    #[arg(conflicts_with_all = ["format", "output", "who", "kind", "from", "to", "past", "path"])]
     diff: Option<String>,
 
     /// What is written
@@ -125,6 +125,11 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         let why = "a stored run is repeated as it was; for another one, name its scenario";
         return Err(Failure::BadInput(format!("{file}: {why}")));
     }
+    let is_edn = matches!(args.format, Form::Edn);
+    if is_edn && (args.past.is_some() || args.path.is_some() || !args.kind.is_empty()) {
+        let why = "EDN has requests; --kind, --past and --path choose among events";
+        return Err(Failure::BadInput(why.to_string()));
+    }
     if let Some(other) = &args.diff {
         return diff::first_difference(&args.which, other, registry);
     }
@@ -136,17 +141,19 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         && *history_digest != report::run_json::hex(record.history_digest)
     {
         complain(&format!(
-            "{file}: a model has changed since; this is not the history it tells of"
+            "{file}: the scenario or a model has changed since; this is not the history it tells of"
         ));
     }
-    let (from, to) = outage(&record);
+    let is_chosen = args.from.or(args.to).is_some() || args.past.is_some();
+    let (from, to) = if is_chosen { (SimTime::START, record.ended_at) } else { outage(&record) };
     let (from, to) = (args.from.unwrap_or(from), args.to.unwrap_or(to));
     let (who, kind) = (args.who.clone(), args.kind.clone());
     let path_of = args.path.as_deref().map(|name| explained(name, &record)).transpose()?;
     let wanted = Wanted { who, kind, from, to, past_of: args.past.map(EventId), path_of };
     let part = trace.only(&wanted).map_err(Failure::BadInput)?;
-    if part.steps.is_empty() && part.messages.is_empty() {
-        return Err(Failure::BadInput("nothing in this run is what was asked for".to_string()));
+    if part.steps.is_empty() && part.messages.is_empty() || is_edn && part.requests.is_empty() {
+        let why = format!("nothing in this run is what was asked for, from {from} to {to} s");
+        return Err(Failure::BadInput(why));
     }
     let content = match args.format {
         Form::Text => report::trace_text::trace(&record, &part),

@@ -165,8 +165,8 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         }
     }
     match verdict(&table) {
-        Match::Agrees | Match::Near => Ok(()),
+        Match::Agrees | Match::Near if simulated.plan.runs == args.runs => Ok(()),
         Match::Disagrees => Err(Failure::Status(1)),
-        Match::Open => Err(Failure::Status(3)),
+        Match::Open | Match::Agrees | Match::Near => Err(Failure::Status(3)),
     }
 }

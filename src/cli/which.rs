@@ -111,9 +111,10 @@ impl WhichRun {
             let mut watched = open(watch)?.finish_watched();
             if watch.story && !watch.trace && !watched.record.violations.is_empty() {
                 // Whole-run causality is a second run; its events have numbers of their own.
-                let traced = open(Watch { story: true, trace: true, ..Watch::default() })?.finish();
-                watched.record.violations = traced.violations;
-                watched.record.led_to = traced.led_to;
+                let traced = open(Watch { trace: true, census: false, ..watch })?.finish_watched();
+                watched.record.violations = traced.record.violations;
+                watched.record.led_to = traced.record.led_to;
+                watched.history = traced.history;
             }
             Ok(watched)
         };

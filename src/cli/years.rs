@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use clap::{Args, value_parser};
 
-use super::campaign::{progress_bar, stopped_by_user};
+use super::campaign::{progress_bar, serves_when_calm, stopped_by_user};
 use super::common::{
     Format, OutputArgs, SetArgs, complain, quoted, read_assumed, read_scenario, write_files,
 };
@@ -85,18 +85,6 @@ impl YearsArgs {
         self.command("years", &flags)
     }
 
-    /// The time between episodes counts as served: a service for which that is not so.
-    fn never_served(
-        &self,
-        design: &Arc<Scenario>,
-        registry: &Arc<Registry>,
-    ) -> Result<Option<String>, Failure> {
-        let opened = Session::open(design.clone(), registry.clone(), self.seed, Watch::default());
-        let calm = opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.design)))?;
-        let calm = super::caught(self.reproduce(), || Ok(calm.finish()))?;
-        Ok(calm.services.into_iter().find(|one| one.measure.rto.censored()).map(|one| one.name))
-    }
-
     fn simulate(
         &self,
         (design, all): (&Arc<Scenario>, &[Exposure]),
@@ -146,6 +134,7 @@ impl YearsArgs {
         let json = report::pretty(&report::years::json(&design.name, &estimate, &repeat));
         files.push(("summary.json".to_string(), json.clone().into_bytes()));
         write_files(&self.out, &files)?;
+        self.parts.written(&self.out);
         match self.output.format {
             Format::Text => {
                 let page =
@@ -175,9 +164,8 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
             "expected a horizon beyond jitter and stability: episodes would go unseen",
         ));
     }
-    if let Some(service) = args.never_served(&design, &registry)? {
-        return Err(bad(&format!("{service} is away though nothing fails; `hadr run` shows why")));
-    }
+    // The time between episodes counts as served.
+    serves_when_calm((&design, &args.design), &registry, (args.seed, args.reproduce()))?;
     if !design.objectives.is_empty() && !args.output.style.quiet {
         complain("years are not judged; `hadr compare` judges the scenario's objectives");
     }
@@ -203,5 +191,8 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
             args.runs
         ));
     }
-    if done.len() < 2 { Err(Failure::Status(3)) } else { args.tell((&design, &all), &done, &words) }
+    if 2 <= done.len() {
+        args.tell((&design, &all), &done, &words)?;
+    }
+    if (done.len() as u64) < args.runs.max(2) { Err(Failure::Status(3)) } else { Ok(()) }
 }

@@ -64,7 +64,7 @@ fn ahead(lead: &Lead, paint: Paint) -> String {
         0..10_000 => format!("{} s", brief(span)),
         10_000.. => told(span),
     };
-    if lead.by.is_zero() {
+    if lead.by.as_millis() < 1_000 {
         return paint.with(Ink::Doubt, &format!("level with {} in these runs", lead.over));
     }
     let doubt = lead.give_or_take.map_or(String::new(), |doubt| format!(" ± {}", told(doubt)));
@@ -114,10 +114,14 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         page.push_str(&format!("{text}\n"));
     }
     page.push('\n');
-    if !decision.unshared.is_empty() {
-        let text =
-            format!("in no sum, since some design lacks it: {}", decision.unshared.join(", "));
-        page.push_str(&format!("  {}\n", paint.with(Ink::Doubt, &text)));
+    for (why, names) in [
+        ("in no sum, since some design lacks it", &decision.unshared),
+        ("left out, since no disaster with a rate has struck it", &decision.unstruck),
+    ] {
+        if !names.is_empty() {
+            let text = format!("{why}: {}", names.join(", "));
+            page.push_str(&format!("  {}\n", paint.with(Ink::Doubt, &text)));
+        }
     }
     for advice in &decision.advice {
         let Advice { why, architecture, mostly, look, stays_away, unless, lead, .. } = advice;
@@ -148,7 +152,11 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         }
         for (ink, why, disasters) in [
             (Ink::Doubt, "charged with nothing for what did not strike it:", &advice.spared),
-            (Ink::Bad, "not weighed, for want of a rate: it stays away after", &advice.unrated),
+            (
+                Ink::Bad,
+                "not weighed, for want of a rate: it stays away or loses writes after",
+                &advice.unrated,
+            ),
         ] {
             if !disasters.is_empty() {
                 let text = format!("{why} {}", disasters.join(", "));

@@ -137,6 +137,7 @@ fn decision(decision: &Decision) -> Value {
         "choices": choices.collect::<Vec<_>>(),
         "advice": advice.collect::<Vec<_>>(),
         "unshared": decision.unshared,
+        "unstruck": decision.unstruck,
         "no_objectives": decision.no_objectives,
         "split_brain_unseen_at_most": ratio(decision.unseen()),
     })

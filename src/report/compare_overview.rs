@@ -160,7 +160,7 @@ pub fn levels(summary: &Summary) -> Option<Overview> {
     Some(Overview {
         title:
             "levels of GB/T 20988-2007, by its times for RTO and RPO, in the worst run; none: not \
-                back, all lost, or not audited"
+                back, all lost, not audited, or not struck"
                 .to_owned(),
         corner: "design",
         columns: columns.iter().cloned().chain(["the lowest".to_owned()]).collect(),

@@ -1,4 +1,4 @@
-//! EDN: the requests of a run as a Jepsen history, for Elle, Knossos and Porcupine's converters.
+//! EDN: the requests of a run as a Jepsen history, for its plots; keys and values are left out.
 //!
 //! Here: one map a line, an invocation and its end.
 //! Never here: which requests.
@@ -30,10 +30,11 @@ pub fn history(record: &Record, trace: &Trace) -> String {
     for (index, (at, op, kind)) in entries.into_iter().enumerate() {
         let request = &trace.requests[op];
         let service = record.services.get(request.service).map_or("?", |service| &service.name);
-        let (time, process) = (at.as_nanos(), &trace.lanes[request.lane].name);
+        let (time, node) = (at.as_nanos(), &trace.lanes[request.lane].name);
+        // A process of Jepsen is a number, and has one request at a time; a client has many.
         let _ = writeln!(
             out,
-            "{{:index {index}, :time {time}, :process \"{process}\", :type :{kind}, \
+            "{{:index {index}, :time {time}, :process {op}, :node \"{node}\", :type :{kind}, \
              :f :{service}, :value {op}}}"
         );
     }

@@ -6,7 +6,6 @@
 
 use std::fmt::Write;
 
-use quick_xml::escape::escape;
 use serde_json::{Value, json};
 
 use super::machines::{self, text, uri, value};
@@ -37,6 +36,12 @@ impl Told {
 
 /// GitHub shows ten annotations of a step; five leave room for others'.
 const ANNOTATIONS: usize = 5;
+
+/// XML has no control characters, escaped or not.
+fn escape(text: &str) -> String {
+    let text = text.replace(|c: char| c.is_control() && c != '\n', " ");
+    quick_xml::escape::escape(text).into_owned()
+}
 
 /// One suite; a test case each.
 pub fn junit(all: &[Told]) -> String {
@@ -108,8 +113,8 @@ pub fn summary(all: &[Told]) -> String {
     for told in all {
         let cell = |text: &str| text.replace('|', "\\|").replace('\n', " ");
         let (property, claim) = (told.property.as_deref().unwrap_or("holds"), cell(&told.claim));
-        let _ =
-            writeln!(out, "| {} | {property} | {claim} | `{}` |", told.name, cell(&told.reproduce));
+        let (name, again) = (cell(&told.name), cell(&told.reproduce));
+        let _ = writeln!(out, "| {name} | {property} | {claim} | `{again}` |");
     }
     out
 }

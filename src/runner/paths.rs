@@ -14,17 +14,12 @@ use crate::engine::time::SimDuration;
 use crate::engine::world::World;
 use crate::measure::ServiceMeasure;
 use crate::oracle::Gap;
+use crate::scenario::vocabulary::{REPAIR, STILL_FAILING};
 use crate::systems::{Operations, Registry};
 
 /// No packet is under way for so long: one was sent again.
 const TCP_WAITS: SimDuration = SimDuration::from_secs(1);
-/// The phase in which a fault lasts, what it has ended is not started yet, or nobody has typed the
-/// command that the plan has for it.
-const REPAIR: &str = "repair";
-/// The phase before the request that ends an outage was even made. Earlier ones failed or were
-/// late; why, this path does not say.
-const STILL_FAILING: &str = "still failing";
-/// For less than that it is the load's resolution, and part of whichever phase it lies in.
+/// Less of [`STILL_FAILING`] is the load's resolution, and part of whichever phase it lies in.
 const STILL_FAILING_MIN: SimDuration = SimDuration::from_secs(10);
 
 /// Cuts critical paths into phases.

@@ -26,6 +26,7 @@ mod settings;
 pub mod shape;
 mod smaller;
 pub mod source;
+mod suffix;
 mod topology;
 pub mod tree;
 mod under;

@@ -63,20 +63,27 @@ pub fn load(
     let root = read_tree(path, sets, reader, &mut sources)?;
     let stem = path.rsplit('/').next().unwrap_or(path);
     let stem = stem.rsplit_once('.').map_or(stem, |(stem, _)| stem);
-    let (document, unused) =
+    let (document, mut unused) =
         read_root(&root, stem, words).map_err(|wrong| sources.complaint(wrong))?;
     // A file has many keys beside ours. Who sets one by hand wants to see what it does.
-    if let Some(Unused { key, place }) =
-        unused.iter().find(|one| sources.name(one.place.source) == SET)
-    {
+    let is_set = |place: Place| sources.name(place.source) == SET;
+    let is_set_anew = |one: &Unused| one.overruled_by.is_some_and(|(_, place)| is_set(place));
+    unused.retain(|one| !is_set_anew(one));
+    if let Some(Unused { key, place, overruled_by }) = unused.iter().find(|one| is_set(one.place)) {
         let claim = format!("no model reads \"{}\": it would change nothing", shortened(key));
-        return Err(sources.complaint(Wrong::at(*place, claim).hint("see `hadr list keys`")));
+        let hint = overruled_by.map_or("see `hadr list keys`".to_string(), |(section, _)| {
+            format!("[config.{section}] has it too, and wins: set it there")
+        });
+        return Err(sources.complaint(Wrong::at(*place, claim).hint(hint)));
     }
     let unused = unused
         .iter()
-        .map(|Unused { key, place }| {
+        .map(|Unused { key, place, overruled_by }| {
             let (line, _) = sources.line_and_column(*place);
-            format!("{}:{line}: {}", sources.name(place.source), shortened(key))
+            let why =
+                overruled_by.map(|(section, _)| format!(", which [config.{section}] overrules"));
+            let (file, why) = (sources.name(place.source), why.unwrap_or_default());
+            format!("{file}:{line}: {}{why}", shortened(key))
         })
         .collect();
     let said = said_in(&root, &sources, words);
@@ -315,6 +322,9 @@ fn read_expect(
     }
     let mut phases = BTreeMap::new();
     for (name, entry) in fields.node("phases").and_then(Node::table).into_iter().flatten() {
+        if !words.phases.contains(&name.as_str()) {
+            return Err(Wrong::unknown(entry.place, "phase", name, words.phases.iter().copied()));
+        }
         let text = entry.node.scalar().unwrap_or_default();
         phases.insert(name.clone(), read_bound(entry.node.place, &text, true)?);
     }

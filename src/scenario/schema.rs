@@ -48,7 +48,7 @@ fn shape(shape: &Shape, words: &Vocabulary) -> Value {
         Shape::SignedSpan => json!({ "type": "string", "pattern": SPAN.replace('^', "^-?") }),
         Shape::Count => json!({ "type": "integer", "minimum": 0 }),
         Shape::Flag => json!({ "type": "boolean" }),
-        Shape::Scalar => json!({ "type": ["string", "number", "boolean"] }),
+        Shape::Scalar => json!({ "type": KEY_TYPES }),
         Shape::Amount(what) => json!({ "type": ["string", "number"], "title": what }),
         Shape::List(of) => json!({ "type": "array", "items": self::shape(of, words) }),
         Shape::Table(fields) => table(fields, words),
@@ -67,11 +67,14 @@ fn shape(shape: &Shape, words: &Vocabulary) -> Value {
     }
 }
 
+/// Of a key with dots and no quotes TOML makes tables.
+const KEY_TYPES: [&str; 4] = ["string", "number", "boolean", "object"];
+
 /// As `parse_span` reads it.
 const SPAN: &str = "^[0-9]+(\\.[0-9]+)? *(ns|us|ms|s|m|min|h|d)$";
 
 fn section(section: &Section) -> Value {
-    let scalar = json!({ "type": ["string", "number", "boolean"] });
+    let scalar = json!({ "type": KEY_TYPES });
     let mut properties = Map::new();
     let mut patterns = Map::new();
     for key in section.keys {
@@ -101,7 +104,7 @@ fn row(key: &dyn Key) -> Value {
         .map(|profile| (profile.0.to_string(), json!(key.stock_text(profile))))
         .collect();
     json!({
-        "type": ["string", "number", "boolean"],
+        "type": KEY_TYPES,
         "title": key.expected(),
         "description": key.meaning(),
         "x-stock": stock,

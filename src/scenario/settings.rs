@@ -19,6 +19,8 @@ pub(super) struct Unused {
     pub(super) key: String,
     /// Where.
     pub(super) place: Place,
+    /// The section whose value counts in its place, and where that stands.
+    pub(super) overruled_by: Option<(&'static str, Place)>,
 }
 
 /// A key as found under an operator's name: its row, its newest name with the suffix kept.
@@ -66,9 +68,10 @@ pub(super) fn read_settings(
     let config = root.get("config").and_then(Node::table);
     // In the order of the vocabulary, so that hdfs-site wins over core-site.
     let mut profiles: BTreeMap<&str, Profile> = BTreeMap::new();
+    let mut places: BTreeMap<(&str, String), Place> = BTreeMap::new();
     for section in &words.sections {
         let Some(entry) = config.and_then(|config| config.get(section.name)) else { continue };
-        let written = reader.section(section.family, entry)?;
+        let (written, here) = reader.section(section.family, entry)?;
         if let Some(profile) = written.profile {
             let before = profiles.insert(section.family, profile);
             if before.is_some_and(|before| before != profile) {
@@ -78,6 +81,16 @@ pub(super) fn read_settings(
         }
         let family = reader.settings.families.entry(section.family.to_string()).or_default();
         family.profile = written.profile.or(family.profile);
+        for (key, later) in here {
+            let earlier = places.insert((section.family, key.clone()), later);
+            if let Some(place) = earlier.filter(|_| family.keys[&key] != written.keys[&key]) {
+                reader.unused.push(Unused {
+                    key,
+                    place,
+                    overruled_by: Some((section.name, later)),
+                });
+            }
+        }
         family.keys.extend(written.keys);
     }
     for (name, entry) in root.get("override").and_then(Node::table).into_iter().flatten() {
@@ -88,7 +101,7 @@ pub(super) fn read_settings(
             let known = names.chain(words.roles.iter().map(|role| role.name));
             return Err(Wrong::unknown(entry.place, "role or process", name, known));
         };
-        let written = reader.section(role.family, entry)?;
+        let (written, _) = reader.section(role.family, entry)?;
         reader.settings.overrides.insert(name.clone(), written);
     }
     Ok((reader.settings, reader.unused))
@@ -101,9 +114,14 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    fn section(&mut self, family: &str, entry: &Entry) -> Result<Written, Wrong> {
+    /// What it says, and where it says each key.
+    fn section(
+        &mut self,
+        family: &str,
+        entry: &Entry,
+    ) -> Result<(Written, Vec<(String, Place)>), Wrong> {
         let rows = self.words.keys_of(family);
-        let mut written = Written::default();
+        let (mut written, mut places) = (Written::default(), Vec::new());
         for (name, entry) in entry.node.table().into_iter().flatten() {
             let text = entry.node.scalar().unwrap_or_default();
             if name == "profile" {
@@ -117,7 +135,11 @@ impl Reader<'_> {
                     return Err(Wrong::at(entry.place, format!("unknown key \"{name}\""))
                         .hint(format!("did you mean \"{near}\"?")));
                 }
-                self.unused.push(Unused { key: name.clone(), place: entry.place });
+                self.unused.push(Unused {
+                    key: name.clone(),
+                    place: entry.place,
+                    overruled_by: None,
+                });
                 continue;
             };
             found.key.check(&text).map_err(|why| {
@@ -128,8 +150,9 @@ impl Reader<'_> {
                 let claim = format!("\"{name}\" is another name of {}", found.name);
                 return Err(Wrong::at(entry.place, claim).hint("both stand here"));
             }
+            places.push((found.name, entry.place));
         }
-        Ok(written)
+        Ok((written, places))
     }
 
     fn profile(&self, family: &str, node: &Node, text: &str) -> Result<Profile, Wrong> {

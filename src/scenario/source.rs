@@ -6,6 +6,7 @@
 
 use super::complaint::{Complaint, Place, Sources, Wrong};
 use super::json::read_json;
+use super::suffix::for_any_nameservice;
 use super::tree::{Entry, Node, Table, Value, read_set_value, read_toml};
 
 /// What is set on the command line stands in a source of this name.
@@ -224,6 +225,9 @@ fn lay_part(
     sources: &mut Sources,
 ) -> Result<(), Complaint> {
     let mut part = read_file(file, reader, sources, 0)?;
+    if steps.first().is_some_and(|step| step == "config") {
+        for_any_nameservice(&mut part, root).map_err(|wrong| sources.complaint(wrong))?;
+    }
     let place = Place { source, offset: 0 };
     for step in steps {
         let Value::Table(mut table) = part.value else { break };

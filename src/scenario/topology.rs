@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::cities::round_trip;
+use super::cities::{check_region, distances};
 use super::complaint::{Place, Wrong};
 use super::fields::{Fields, count_in};
 use super::model::{Cpu, Disk, Domain, Host, Link, Network, Placed, Rack, Restart, Site, Topology};
@@ -94,6 +94,7 @@ impl<'a> Builder<'a> {
             let name = fields.text("name").unwrap_or_default();
             let taken = self.topology.sites.iter().any(|site| site.name == name);
             check_name(fields.node("name"), name, taken)?;
+            fields.node("region").map_or(Ok(()), check_region)?;
             let region = fields.text("region").unwrap_or(name).to_string();
             let site = self.topology.sites.len();
             self.topology.sites.push(Site { name: name.to_string(), region });
@@ -330,7 +331,7 @@ impl<'a> Builder<'a> {
 
     fn network(&mut self) -> Result<(), Wrong> {
         let Some(fields) = self.root.table("network") else {
-            self.distances();
+            distances(&self.topology.sites, &mut self.topology.network);
             return Ok(());
         };
         let mut network = self.topology.network.clone();
@@ -339,6 +340,7 @@ impl<'a> Builder<'a> {
         {
             *link = fields.table(name).map_or(Ok(*link), |fields| read_link(fields, *link))?;
         }
+        distances(&self.topology.sites, &mut network);
         for pair in fields.items("pair") {
             let pair = Fields(pair);
             let ends: Vec<usize> = pair
@@ -359,8 +361,8 @@ impl<'a> Builder<'a> {
             if one == other {
                 return Err(Wrong::at(pair.0.place, "a pair is between two different sites"));
             }
-            let link = read_link(pair, network.wan)?;
-            network.pairs.insert((one.min(other), one.max(other)), link);
+            let link = network.pairs.entry((one.min(other), one.max(other))).or_insert(network.wan);
+            *link = read_link(pair, *link)?;
         }
         network.unreachable_after = match fields.node("unreachable_after") {
             Some(node) if node.text() != Some("never") => {
@@ -371,30 +373,7 @@ impl<'a> Builder<'a> {
         };
         network.tcp_syn_linear_timeouts = fields.count_in("tcp_syn_linear_timeouts", 0, 0..=100)?;
         self.topology.network = network;
-        self.distances();
         Ok(())
-    }
-
-    /// Between sites of one city, and between cities that are known, where nobody says otherwise.
-    fn distances(&mut self) {
-        let Topology { sites, network, .. } = &mut self.topology;
-        for (at, one) in sites.iter().enumerate() {
-            for (before, other) in sites[..at].iter().enumerate() {
-                let there_and_back = if one.region == other.region {
-                    Some(METRO)
-                } else {
-                    round_trip(&one.region, &other.region)
-                };
-                if let Some(span) = there_and_back {
-                    let latency = Latency::Excess {
-                        min: span.scaled(1, 2),
-                        mean: SimDuration::from_micros(100),
-                    };
-                    let link = Link { latency, ..network.wan };
-                    network.pairs.entry((before, at)).or_insert(link);
-                }
-            }
-        }
     }
 }
 
@@ -404,9 +383,6 @@ struct At {
     group: Option<String>,
     place: Place,
 }
-
-/// There and back between two sites of one city: 0.5 to 2 ms (OceanBase, TiDB).
-const METRO: SimDuration = SimDuration::from_millis(1);
 
 /// 0.1 ms and a little, 10 Gbit/s.
 const LAN: Link = Link {

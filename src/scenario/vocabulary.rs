@@ -22,6 +22,8 @@ pub struct Vocabulary {
     pub marks: Vec<Word>,
     /// Notes in the history: `zkfc/fenced`.
     pub notes: Vec<Word>,
+    /// Parts of an RTO: `fencing`.
+    pub phases: Vec<&'static str>,
     /// Kinds of message: `QJournalProtocol.journal`.
     pub messages: Vec<String>,
     /// What users call.
@@ -37,6 +39,13 @@ pub struct Vocabulary {
     /// Historic bugs.
     pub plants: Vec<Word>,
 }
+
+/// The phase in which a fault lasts, what it has ended is not started yet, or nobody has typed the
+/// command that the plan has for it.
+pub const REPAIR: &str = "repair";
+/// The phase before the request that ends an outage was even made. Earlier ones failed or were
+/// late; why, this path does not say.
+pub const STILL_FAILING: &str = "still failing";
 
 /// A name and what it means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -160,6 +169,10 @@ impl Vocabulary {
                 .collect(),
             marks: registry.marks().map(|mark| word(mark.name, mark.meaning)).collect(),
             notes: registry.notes().map(|note| word(note.name, note.phrase)).collect(),
+            phases: (registry.phase_ends().into_values())
+                .chain(registry.services().map(|service| service.last_phase))
+                .chain([REPAIR, STILL_FAILING])
+                .collect(),
             messages: registry.messages().map(|(name, _)| name).collect(),
             services: registry
                 .services()

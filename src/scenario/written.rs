@@ -268,6 +268,7 @@ pub fn page(page: &Page<'_>, words: &Vocabulary) -> String {
         out.push('\n');
     };
     for about in about.lines() {
+        let about = about.replace(char::is_control, " "); // no comment of TOML has any
         line(format!("# {about}").trim_end().to_string());
     }
     line(format!("{head}\n{}", tables(faults, words)));

@@ -14,9 +14,10 @@
 //! Modelled on: the Language Server Protocol; Maelstrom's nodes, which speak JSON lines.
 
 use std::collections::BTreeMap;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, Write};
 use std::marker::PhantomData;
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdin, Command, Stdio};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -61,8 +62,14 @@ pub struct ProgramFailed(pub String);
 struct Program {
     child: Child,
     to: ChildStdin,
-    from: BufReader<ChildStdout>,
+    /// Its lines, from a thread that does nothing but wait for them.
+    from: Receiver<io::Result<String>>,
 }
+
+/// A program that is silent for so many seconds of the wall clock will not answer any more.
+const PATIENCE_S: u64 = 30;
+/// Timers beyond 49 days, or their sums, are nobody's intent.
+const TIMER_MS_MAX: u64 = u32::MAX as u64;
 
 /// What the program wants done, in its order.
 #[derive(Debug, Deserialize)]
@@ -96,18 +103,30 @@ impl Program {
             .map_err(|error| format!("{name}: {error}"))?;
         let (to, from) = (child.stdin.take(), child.stdout.take());
         let (to, from) = (to.expect("it is piped"), BufReader::new(from.expect("it is piped")));
-        Ok(Program { child, to, from })
+        let (lines, received) = mpsc::channel();
+        #[expect(clippy::disallowed_methods, reason = "a pipe cannot be read with a time-out")]
+        std::thread::spawn(move || from.lines().try_for_each(|line| lines.send(line)));
+        Ok(Program { child, to, from: received })
     }
 
     fn ask(&mut self, line: &str) -> Result<Vec<Wish>, String> {
+        if let Ok(Ok(surplus)) = self.from.try_recv() {
+            return Err(format!("more than one line for one input: {surplus}"));
+        }
         let sent = self.to.write_all(line.as_bytes()).and_then(|()| self.to.flush());
         sent.map_err(|error| format!("it does not listen: {error}"))?;
-        let mut answer = String::new();
-        match self.from.read_line(&mut answer) {
-            Ok(0) => Err("it has ended; expected a line with a list".to_string()),
-            Ok(_) => serde_json::from_str(&answer)
-                .map_err(|error| format!("{error}, in its answer {}", answer.trim_end())),
-            Err(error) => Err(error.to_string()),
+        #[expect(clippy::disallowed_types, reason = "it ends a run, and changes none")]
+        let patience = std::time::Duration::from_secs(PATIENCE_S);
+        match self.from.recv_timeout(patience) {
+            Ok(Ok(answer)) => serde_json::from_str(&answer)
+                .map_err(|error| format!("{error}, in its answer {answer}")),
+            Ok(Err(error)) => Err(error.to_string()),
+            Err(RecvTimeoutError::Disconnected) => {
+                Err("it has ended; expected a line with a list".to_string())
+            }
+            Err(RecvTimeoutError::Timeout) => {
+                Err(format!("no answer in {PATIENCE_S} s; does it flush its output?"))
+            }
         }
     }
 }
@@ -238,6 +257,9 @@ where
                 if let Some(conn) = self.conns.remove(&conn) {
                     ctx.close(conn);
                 }
+            }
+            Wish::Arm { ms, .. } if TIMER_MS_MAX < ms => {
+                return Err(format!("a timer of {ms} ms; expected at most {TIMER_MS_MAX}"));
             }
             Wish::Arm { timer, ms } => {
                 let known = self.timers.iter().position(|(name, _)| *name == timer);

@@ -168,21 +168,25 @@ impl hadr::engine::Interface for Mute {
 #[test]
 fn a_program_that_fails_is_bad_input_and_what_it_was_told_is_said() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/python.toml");
-    const ENDS_AT_ONCE: RoleSpec = RoleSpec {
-        name: "ends-at-once",
-        build: |_, _| {
-            let command = vec!["false".to_string()];
-            let surroundings = Surroundings { command, ..Surroundings::default() };
-            Ok(Box::new(Piped::<Mute>::new(surroundings)))
-        },
-        ..my_controller::MINE.roles[0][0]
-    };
+    fn shell(script: &str) -> Box<dyn Process> {
+        let command = ["sh", "-c", script].map(str::to_string).to_vec();
+        Box::new(Piped::<Mute>::new(Surroundings { command, ..Surroundings::default() }))
+    }
+    const ROLE: RoleSpec = my_controller::MINE.roles[0][0];
+    const NEVER: &str = r#"read a; echo '[{"arm":{"timer":"t","ms":9223372036854775807}}]'"#;
+    const FAULTY: &[RoleSpec] = &[
+        RoleSpec { name: "ends-at-once", build: |_, _| Ok(shell("false")), ..ROLE },
+        RoleSpec { name: "waits-for-ever", build: |_, _| Ok(shell(NEVER)), ..ROLE },
+    ];
     const SYSTEM: System =
-        System { roles: &[my_controller::MINE.roles[0], &[ENDS_AT_ONCE]], ..my_controller::MINE };
-    let fuzz =
-        hadr::fuzz::Fuzz::of(path).with(SYSTEM).set("topology.replace.lease-server=ends-at-once");
-    let Err(hadr::fuzz::Finding::BadInput(why)) = fuzz.runs(1).check() else { panic!("it ran") };
-    assert!(why.starts_with("the program `false`: it ") && why.contains("started"), "{why}");
+        System { roles: &[my_controller::MINE.roles[0], FAULTY], ..my_controller::MINE };
+    for (role, said) in FAULTY.iter().zip(["false`: it ", "expected at most"]) {
+        let replaced = format!("topology.replace.lease-server={}", role.name);
+        let fuzz = hadr::fuzz::Fuzz::of(path).with(SYSTEM).set(&replaced).runs(1);
+        let Err(hadr::fuzz::Finding::BadInput(why)) = fuzz.check() else { panic!("it ran") };
+        assert!(why.starts_with("the program `sh -c ") && why.contains("started"), "{why}");
+        assert!(why.contains(said), "{why}");
+    }
 }
 
 /// Fails when a timer of a second takes two.

@@ -403,3 +403,29 @@ fn an_import_says_what_its_scenario_has_mended_and_a_check_hears_what_is_set() {
     let check = |more: &[&str]| outcome(&[&["check", "--hdfs-site", &site], more].concat()).2;
     assert_eq!([check(&[]), check(&["--set", &format!("config.hdfs.{key}=10000")])], [1, 0]);
 }
+
+#[test]
+fn a_misspelt_phase_is_refused() {
+    let (status, said) = of_ensemble("[expect]\nphases = { detektion = \"< 1s\" }", &["replay"]);
+    assert!(status == 2 && said.contains("did you mean \"detection\""), "{said}");
+}
+
+#[test]
+fn a_check_tells_machines_of_files_that_there_are_however_quiet() {
+    let folder = Folder::new();
+    let first = "include = 'builtin/architectures/tutorial-sshfence.toml'";
+    let (sarif, ..) =
+        outcome(&["check", &folder.file("a.toml", first), "--format", "sarif", "--quiet"]);
+    assert_eq!(pointed_at(&sarif), first);
+}
+
+#[test]
+fn a_design_that_never_serves_is_not_the_fault_of_a_disaster() {
+    let pair = ["builtin/architectures/stock-qjm.toml", "builtin/disasters/process-kill.toml"];
+    let by_hand = "config.hdfs.dfs.ha.automatic-failover.enabled=false";
+    let (folder, brief) = (Folder::new(), "run.horizon=2m");
+    let out = folder.path("out").display().to_string();
+    let flags = ["--runs", "1", "--set", by_hand, "--set", brief, "--out", &out];
+    let (_, said, status) = outcome(&[&["compare"], &pair[..], &flags].concat());
+    assert!(status == 2 && said.contains("is away though nothing fails"), "{said}");
+}

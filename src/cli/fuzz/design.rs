@@ -5,6 +5,7 @@
 //! Modelled on: `hadr check --prove`, which sets over a design what anybody could.
 
 use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -13,8 +14,8 @@ use super::super::Failure;
 use super::super::common::{SetArgs, read_scenario};
 use super::super::which::check_plants;
 use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Search, Searched};
-use crate::campaign::pool::Pool;
+use crate::campaign::fuzz::{Aborted, Search, Searched};
+use crate::campaign::pool::{Panicked, Pool};
 use crate::engine::time::SimDuration;
 use crate::faults::{Fault, Kind};
 use crate::oracle::sometimes::HEALED;
@@ -144,9 +145,15 @@ impl Design {
             "{kind=\"restart\",target=\"everything\",at=\"1s\",down=\"3s\",pause=\"12s\"}";
         let scenario = Arc::new(self.read(&[format!("fault=[{restarts}]")])?);
         let watch = Watch { census: true, ..Watch::default() };
+        let plan = scenario.faults.iter().filter(|fault| !fault.brings_up()).cloned().collect();
         let session = Session::open(scenario, self.registry.clone(), seed, watch);
         let bad = |why| Failure::BadInput(format!("{}: {why}", self.file));
-        let census = session.map_err(bad)?.finish().census;
+        let session = session.map_err(bad)?;
+        let census =
+            catch_unwind(AssertUnwindSafe(|| session.finish().census)).map_err(|cause| {
+                let panicked = Panicked::of(0, cause.as_ref());
+                self.store_aborted(&Aborted { seed, plan, is_unplanted: false, panicked })
+            })?;
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
         // A finding has to name them: those of an interface that nobody has registered stay out.
         for row in census.into_iter().filter(|row| self.words.messages.contains(&row.kind)) {
@@ -194,7 +201,7 @@ impl Design {
         opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.file)))?;
         let known = scenario.faults.iter().filter(|fault| !fault.brings_up()).cloned().collect();
         let mut palette = scenario.palette(&self.words);
-        palette.messages = super::super::caught(self.reproduce.clone(), || self.heard(how.root))?;
+        palette.messages = self.heard(how.root)?;
         let warm_of = |scenario: Arc<Scenario>| {
             move |seed| {
                 let session = Session::warm(scenario.clone(), self.registry.clone(), seed);

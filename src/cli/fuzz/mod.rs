@@ -268,7 +268,8 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         args.output.print(&table);
         return Ok(());
     }
-    let Some(searched) = args.search(&design, &pool)? else { return Ok(()) };
+    let searched = args.ci.or_tell(args.search(&design, &pool), &args.scenario, args.reproduce());
+    let Some(searched) = searched? else { return Ok(()) };
     let stored = searched.found.iter().map(|found| args.store(&design, found));
     let stored = stored.collect::<Result<Vec<_>, _>>()?;
     match args.output.format {

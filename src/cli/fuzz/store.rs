@@ -6,6 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::super::ci::RUNS_TO_ITS_END;
 use super::super::common::{complain, replay_of, write_file};
 use super::super::files::Disk;
 use super::super::which::WhichRun;
@@ -23,8 +24,6 @@ use crate::scenario::model::Finding;
 use crate::scenario::overlay::overlay;
 use crate::scenario::written;
 
-/// What a run breaks that panics, or whose program fails.
-const RUNS_TO_ITS_END: &str = "model/runs-to-its-end";
 /// The folder among the findings for runs that were given up.
 const GIVEN_UP: &str = "given-up";
 

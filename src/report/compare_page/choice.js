@@ -4,7 +4,8 @@ const { decision, years } = data.summary;
 const called = design => named('design.', design);
 const number = n => n.toLocaleString(state.language);
 const money = n => `${number(n)} ${decision.currency}`;
-const orMore = (s, atLeast) => `${atLeast ? '≥\u00a0' : ''}${s ? span(s) : say('none')}`;
+const orMore = (s, atLeast) =>
+  s ? `${atLeast ? '≥\u00a0' : ''}${span(s)}` : say(atLeast ? 'not-known' : 'none');
 const toDesign = name => make('a', called(name), '', { href: `#d${designs.indexOf(name)}` });
 /** What users miss in a year: time without service, and time whose writes are gone. */
 const missed = choice => choice.away_s + choice.lost_s;
@@ -16,7 +17,7 @@ const otherwise = ({ disaster, rarer, factor_tenths, architecture }) =>
     design: called(architecture),
   });
 function ahead({ over, by_s, give_or_take_s: doubt, may_be_chance }) {
-  if (by_s === 0) return make('p', say('level-with', { design: called(over) }), 'doubt');
+  if (by_s < 1) return make('p', say('level-with', { design: called(over) }), 'doubt');
   const by = doubt === null ? span(by_s) : `${span(by_s)} ±\u00a0${span(doubt)}`;
   const words = { design: called(over), by };
   return make('p', say(may_be_chance ? 'ahead-by-chance' : 'ahead', words), may_be_chance ? 'doubt' : '');
@@ -61,6 +62,7 @@ function advice() {
   return [
     make('div', names.map(card), 'cards'),
     listed('unshared', 'service.', decision.unshared, 'doubt'),
+    listed('unstruck', 'design.', decision.unstruck, 'doubt'),
     ...decision.choices.filter(one => one.line_carries_percent !== null).map(narrow),
     ...decision.choices.filter(one => one.split_brain_mostly).map(unsound),
     names.length

@@ -32,7 +32,7 @@ function shape(tag, attributes, content = []) {
 function span(s) {
   const digits = Number.isInteger(s) || 9.95 <= s ? 0 : s < 0.995 ? 2 : 1;
   if (s < 59.5) return say('s', { s: s.toFixed(digits) });
-  const [m, h] = [Math.round(s / 60), Math.round(s / 3600)];
+  const [m, h] = [Math.round(s / 60), s < 36000 ? Math.round(s / 360) / 10 : Math.round(s / 3600)];
   if (s < 600 && Math.round(s) % 60)
     return say('min-s', { m: Math.floor(Math.round(s) / 60), s: Math.round(s) % 60 });
   if (m < 120) return say('min', { m });

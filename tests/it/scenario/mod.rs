@@ -9,6 +9,7 @@ mod docs;
 mod hostile;
 mod import;
 pub(crate) mod import_stack;
+mod own;
 mod schema;
 mod typed;
 
@@ -55,6 +56,7 @@ pub(crate) fn words() -> Vocabulary {
         Section { name, family, keys, profiles, mended: &[] }
     };
     Vocabulary {
+        phases: Vec::new(),
         parts: Vec::new(),
         roles: vec![
             role("zookeeper", "zk", None, "zookeeper"),

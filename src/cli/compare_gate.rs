@@ -1,0 +1,104 @@
+//! Gate: whether a comparison lets a change pass.
+//!
+//! Here: objectives and the baseline, as an exit status and for those who judge pull requests.
+//! Never here: what is worse (`campaign::worse`); the forms (`report::told`).
+//! Modelled on: DESIGN 6.
+
+use super::campaign::was_stopped;
+use super::common::complain;
+use super::compare::{CompareArgs, Design};
+use super::{Failure, Outcome, lines};
+use crate::campaign::summary::Summary;
+use crate::campaign::worse::{self, Judgement};
+use crate::engine::digest::hash;
+use crate::report::run_json::hex;
+use crate::report::told::Told;
+use crate::scenario::Vocabulary;
+
+const STOPPED: &str = "not decided: it was stopped";
+
+/// Whether a design does worse than the baseline, or was not seen long enough to tell.
+pub(super) fn judge(
+    args: &CompareArgs,
+    summary: &Summary,
+    designs: &[Design],
+    words: &Vocabulary,
+) -> Outcome {
+    let judged = worse::judge(summary, &args.fail_if_worse);
+    if judged.is_empty() && !args.fail_if_worse.is_empty() {
+        complain("not decided: nothing was measured of both the baseline and another design");
+        return Err(Failure::Status(3));
+    }
+    let mut all = objectives(summary, designs);
+    for one in all.iter().filter(|one| args.output.style.quiet && one.property.is_some()) {
+        complain(&format!("{}: {}", one.name, one.claim));
+    }
+    let baseline = args.baseline.as_deref().unwrap_or_default();
+    all.splice(..0, judged.iter().map(|one| against(baseline, one, designs, words)));
+    for told in &mut all {
+        (told.reproduce, told.fingerprint) = (args.reproduce(), hex(hash(told.name.as_bytes())));
+        if told.property.is_none() && was_stopped() {
+            (told.property, told.claim) = (Some(Told::INCONCLUSIVE.into()), STOPPED.into());
+        }
+    }
+    args.ci.tell(&all)?;
+    for one in judged.iter().filter(|one| one.worse != Some(false)) {
+        let is = if one.worse.is_some() { "worse than the baseline" } else { "not decided" };
+        complain(&format!("{} under {}: {is}: {}", one.architecture, one.disaster, one.claim));
+    }
+    let is_any = |worse| judged.iter().any(|one| one.worse == worse);
+    let is_missed = summary.cells.iter().any(|cell| !cell.missed.is_empty());
+    if is_any(Some(true)) {
+        return Err(Failure::Status(1));
+    }
+    if is_any(None) {
+        return Err(Failure::Status(3));
+    }
+    if was_stopped() && !all.is_empty() && !is_missed {
+        complain(STOPPED);
+        return Err(Failure::Status(3));
+    }
+    if !judged.is_empty() {
+        complain("no worse than the baseline");
+    }
+    Ok(())
+}
+
+/// One measure against the baseline's, at the first line that differs.
+fn against(baseline: &str, one: &Judgement, designs: &[Design], words: &Vocabulary) -> Told {
+    let design = designs.iter().find(|design| design.scenario.name == one.architecture);
+    let (file, line) = lines::of_change(design.map_or("", |design| &design.file), baseline, words);
+    let criterion = one.criterion.name();
+    Told {
+        name: format!("{} under {}: {criterion} of {}", one.architecture, one.disaster, one.of),
+        file,
+        line,
+        property: match one.worse {
+            Some(worse) => worse.then(|| format!("baseline/{criterion}")),
+            None => Some(Told::INCONCLUSIVE.to_string()),
+        },
+        claim: one.claim.clone(),
+        ..Told::default()
+    }
+}
+
+/// What became of the objectives of each cell that has some.
+fn objectives(summary: &Summary, designs: &[Design]) -> Vec<Told> {
+    let told = summary.cells.iter().filter_map(|cell| {
+        let design = designs.iter().find(|design| design.scenario.name == cell.architecture)?;
+        let missed = cell.missed.iter().map(|missed| missed.claim.clone());
+        let open: Vec<_> = missed.chain(cell.undecided.iter().map(ToString::to_string)).collect();
+        let property = cell.missed.first().map(|missed| missed.property);
+        let property = property.or((!open.is_empty()).then_some(Told::INCONCLUSIVE));
+        let is_asked = !design.scenario.objectives.is_empty() && cell.not_applicable.is_none();
+        is_asked.then(|| Told {
+            name: format!("{} under {}: objectives", cell.architecture, cell.disaster),
+            file: design.file.clone(),
+            line: 1,
+            property: property.map(str::to_string),
+            claim: if open.is_empty() { "all are kept".to_string() } else { open.join("; ") },
+            ..Told::default()
+        })
+    });
+    told.collect()
+}
