@@ -3,9 +3,10 @@
     spark-submit docs/distributed/spark.py --parts 64 --out comparison \\
         scenarios/architectures/stock-qjm.toml scenarios/disasters/process-kill.toml --runs 100000
 
-Everything that is not named below is handed to `hadr compare`. Each task runs one part of the campaign; Spark runs a lost one
-again, elsewhere. Driver and executors need `hadr` and the scenario files under the same paths: a shared file system, the
-image of the cluster, or `--files`.
+Everything that is not named below is handed to `hadr compare`; `--junit`, `--sarif`, `--lang`, `--format` and `--quiet` to `hadr merge`.
+Each task runs one part of the campaign; Spark runs a lost one
+again, elsewhere. Driver and executors need `hadr` and the scenario files under the same paths: a shared file system, or the
+image of the cluster.
 """
 
 import argparse
@@ -15,7 +16,10 @@ import subprocess
 import sys
 import tempfile
 
+from pyspark import StorageLevel
 from pyspark.sql import SparkSession
+
+OF_MERGE = ("--junit", "--sarif", "--lang", "--format")
 
 
 def run(hadr, campaign, where, nth, parts):
@@ -31,23 +35,29 @@ def run(hadr, campaign, where, nth, parts):
 
 def main():
     """Spreads the parts, gathers them, and merges."""
-    parser = argparse.ArgumentParser(description="hadr compare on Spark")
+    parser = argparse.ArgumentParser(description="hadr compare on Spark", allow_abbrev=False)
     parser.add_argument("--parts", type=int, default=64, help="several for each core")
     parser.add_argument("--out", type=pathlib.Path, default=pathlib.Path("reports/out/compare"))
     parser.add_argument("--hadr", default="hadr", help="the program, on driver and executors")
+    parser.add_argument("--quiet", action="store_true")
+    for flag in OF_MERGE:
+        parser.add_argument(flag)
     own, campaign = parser.parse_known_args()
+    told = [f"{flag}={value}" for flag in OF_MERGE if (value := getattr(own, flag[2:]))] + ["--quiet"] * own.quiet
 
     spark = SparkSession.builder.appName("hadr").getOrCreate()
     numbers = spark.sparkContext.parallelize(range(1, own.parts + 1), own.parts)
     hadr, parts, where = own.hadr, own.parts, os.getcwd()
     shards = own.out / "shards"
     shards.mkdir(parents=True, exist_ok=True)
+    done = numbers.map(lambda nth: run(hadr, campaign, where, nth, parts)).persist(StorageLevel.DISK_ONLY)
+    done.count()  # all parts at once: the iterator below would have them run one after the other
     files = []
-    for nth, runs in numbers.map(lambda nth: run(hadr, campaign, where, nth, parts)).toLocalIterator():
+    for nth, runs in done.toLocalIterator():
         files.append(shards / f"shard-{nth}-of-{parts}.jsonl")
         files[-1].write_bytes(runs)
     spark.stop()
-    return subprocess.run([hadr, "merge", *files, "--out", own.out]).returncode
+    return subprocess.run([hadr, "merge", *files, "--out", own.out, *told]).returncode
 
 
 if __name__ == "__main__":
