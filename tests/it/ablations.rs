@@ -203,9 +203,9 @@ fn weave() -> PathBuf {
 fn run(copy: &Path, tests: &BTreeSet<&str>, dropped: &str) -> Output {
     let (cases, tests): (Vec<&str>, Vec<&str>) = tests.iter().partition(|test| is_case(test));
     let cargo = Command::new(env!("CARGO"))
-        .args(["test", "--quiet", "--release", "--lib", "--test", "it", "--"])
+        .args(["test", "--quiet", "--release", "--lib", "--test", "it", "--", "--include-ignored"])
         .args(tests)
-        .args(cases.first().map(|_| ["--include-ignored", NAMED_CASES_TEST]).into_iter().flatten())
+        .args(cases.first().map(|_| NAMED_CASES_TEST))
         .env(NAMED_CASES, cases.join(" "))
         .current_dir(copy)
         .env("CARGO_TARGET_DIR", copy.join("target"))

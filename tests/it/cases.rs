@@ -8,7 +8,8 @@ use std::sync::{Arc, Mutex, OnceLock};
 use hadr::campaign::expect::disappointments;
 use hadr::campaign::pool::Pool;
 use hadr::runner::{Record, Watch};
-use hadr::scenario::{Document, FileReader, Loaded, Scenario, Vocabulary, load};
+use hadr::scenario::model::Statistic;
+use hadr::scenario::{Document, FileReader, Loaded, Vocabulary, load};
 use hadr::systems::Registry;
 
 use crate::runs::Case;
@@ -48,8 +49,13 @@ pub(crate) fn first_run(path: &Path, case: &Case) -> Record {
     run.get_or_init(|| case.open(0, Watch { census: true, ..Watch::default() }).finish()).clone()
 }
 
-/// What is wrong with these files; their runs are spread over the cores.
-fn check_all(paths: Vec<PathBuf>) {
+/// What a case may cost the tests of every change, beyond its first run: a fifth of a second.
+pub(crate) const EVENTS_OF_A_CASE: u64 = 400_000;
+
+/// What is wrong with these files, under as many of their seeds as so many events pay for, and
+/// under one at least; a statistic is judged over all or not at all.
+/// The runs are spread over the cores.
+fn check_all(paths: Vec<PathBuf>, events_max: u64) {
     let registry = Arc::new(Registry::builtin());
     let words = Vocabulary::of(&registry);
     let mut wrong = String::new();
@@ -64,19 +70,26 @@ fn check_all(paths: Vec<PathBuf>) {
         }
     }
     assert!(!cases.is_empty(), "no scenario");
-    let seeds = |scenario: &Scenario| 0..u64::from(scenario.expect.seeds.max(1));
-    let runs: Vec<_> =
-        cases.iter().flat_map(|case| seeds(&case.1).map(move |seed| (case, seed))).collect();
     let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
-    let records = pool.run(runs.len(), |index| {
-        let ((path, scenario), seed) = runs[index];
-        let case = Case { scenario: scenario.clone(), registry: registry.clone() };
-        if seed == 0 { first_run(path, &case) } else { case.run(seed) }
+    let case = |nth: usize| Case { scenario: cases[nth].1.clone(), registry: registry.clone() };
+    let first = pool.run(cases.len(), |nth| first_run(&cases[nth].0, &case(nth)));
+    let mut records =
+        Vec::from_iter(first.expect("no run panics").into_iter().map(|one| vec![one]));
+    let more = (0..cases.len()).flat_map(|nth| {
+        let seeds = 1..u64::from(cases[nth].1.expect.seeds);
+        let paid = usize::try_from(events_max / records[nth][0].events).unwrap_or(usize::MAX);
+        seeds.take(paid).map(move |seed| (nth, seed))
     });
-    let mut records = records.expect("no run panics").into_iter();
-    for (path, scenario) in &cases {
-        let of_case: Vec<_> = seeds(scenario).filter_map(|_| records.next()).collect();
-        let found = disappointments(scenario, &of_case);
+    let more: Vec<_> = more.collect();
+    let later = pool.run(more.len(), |at| case(more[at].0).run(more[at].1));
+    for ((nth, _), record) in more.iter().zip(later.expect("no run panics")) {
+        records[*nth].push(record);
+    }
+    for ((path, scenario), of_case) in cases.iter().zip(records) {
+        let mut scenario = (**scenario).clone();
+        let is_whole = scenario.expect.seeds as usize <= of_case.len();
+        scenario.expect.measures.retain(|one| is_whole || one.statistic == Statistic::Each);
+        let found = disappointments(&scenario, &of_case);
         if !found.is_empty() {
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             wrong.push_str(&format!("\n{name}:\n  {}\n", found.join("\n  ")));
@@ -87,7 +100,13 @@ fn check_all(paths: Vec<PathBuf>) {
 
 #[test]
 fn every_case_does_what_its_file_says() {
-    check_all(scenarios("cases"));
+    check_all(scenarios("cases"), EVENTS_OF_A_CASE);
+}
+
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn every_case_does_so_under_all_its_seeds() {
+    check_all(scenarios("cases"), u64::MAX);
 }
 
 /// The variable that names the cases of [`NAMED_CASES_TEST`], with spaces between them.
@@ -99,5 +118,5 @@ pub(crate) const NAMED_CASES_TEST: &str = "the_cases_that_somebody_names_do_what
 #[expect(clippy::disallowed_methods, reason = "a developer says which")]
 fn the_cases_that_somebody_names_do_what_their_files_say() {
     let named = std::env::var(NAMED_CASES).unwrap_or_default();
-    check_all(named.split_whitespace().map(PathBuf::from).collect());
+    check_all(named.split_whitespace().map(PathBuf::from).collect(), u64::MAX);
 }

@@ -1,6 +1,6 @@
 //! Claims: what two articles say of high availability, asked of the simulation.
 //!
-//! Here: `docs/CLAIMS.md`, written anew with `UPDATE_EXPECT=1 cargo test --release claims`.
+//! Here: `docs/CLAIMS.md`, which says how it is written anew.
 //! Never here: bounds of cases.
 //! Modelled on: myth and measurement.
 
@@ -289,6 +289,7 @@ fn nines() -> Claim {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn every_claim_has_its_answer() {
     let claims = [
         failover(),
@@ -306,8 +307,9 @@ fn every_claim_has_its_answer() {
     let mut page = String::from(
         "# Claims\n\nWhat a disaster-recovery plan for Impala and an analysis of Hadoop's high \
          availability say, and what the\nsimulation answers: medians of 20 runs. Written by a test \
-         that runs them anew:\n`UPDATE_EXPECT=1 cargo test --release every_claim`. Scenarios are \
-         below `scenarios/cases/`.\n\n| claim | | what we found | shown by |\n|---|---|---|---|\n",
+         that runs them anew:\n`UPDATE_EXPECT=1 cargo test --release every_claim -- --ignored`. \
+         Scenarios are below `scenarios/cases/`.\n\n\
+         | claim | | what we found | shown by |\n|---|---|---|---|\n",
     );
     for Claim { claim, verdict, answer, shown_by } in claims {
         page.push_str(&format!("| {claim} | {verdict} | {answer} | {shown_by} |\n"));

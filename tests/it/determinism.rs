@@ -45,7 +45,7 @@ fn the_same_seed_is_the_same_run_and_another_is_another() {
     }
 }
 
-/// Also run in the debug profile (`.ci/run`): the same file holds for both. A change of behaviour
+/// Can be run in the debug profile too: the same file holds for both. A change of behaviour
 /// that is meant is recorded with
 /// `UPDATE_EXPECT=1 cargo test --release the_recorded_digests_hold_in_every_build`.
 #[test]

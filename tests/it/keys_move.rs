@@ -538,6 +538,7 @@ fn values(key: &dyn Key) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn every_key_moves_some_history_or_is_listed_as_still() {
     let registry = Arc::new(Registry::builtin());
     let stop = AtomicBool::new(false);

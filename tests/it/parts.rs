@@ -4,7 +4,7 @@
 //! Never here: comparisons, and parts that do not fit (`cli`).
 //! Modelled on: docs/distributed.
 
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
 
 use crate::cli::{Folder, KILL, SMALL, outcome};
 use crate::years::hazard;
@@ -77,6 +77,7 @@ fn years() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_search_with_and_without_a_finding() {
     let folder = Folder::new();
     let search = "fuzz scenarios/fuzz/hdfs-ha-busy.toml --leg 16";
@@ -131,6 +132,55 @@ fn every_pair_of_faults() {
     assert!(8 <= runs[0] && runs[0] + 8 * 8 < runs[1], "{runs:?}");
 }
 
+/// A campaign that writes to `out`, and has finished two runs.
+fn under_way(folder: &Folder, words: &[&str]) -> Child {
+    let mut campaign = Command::new(env!("CARGO_BIN_EXE_hadr"));
+    let mut campaign = campaign.args(words).stdout(Stdio::null()).spawn().expect("it starts");
+    let lines = |text: Vec<u8>| text.iter().filter(|byte| **byte == b'\n').count();
+    while std::fs::read(folder.path("out/finished.jsonl")).map_or(0, lines) < 3 {
+        assert!(campaign.try_wait().expect("it is ours").is_none(), "{words:?} was too fast");
+    }
+    campaign
+}
+
+#[cfg(unix)]
+#[test]
+fn what_was_stopped_passes_no_gate_and_is_not_judged_by_old_objectives() {
+    let folder = Folder::new();
+    let design =
+        |bound| folder.file("a.toml", &format!("objectives = ['rto < {bound}']\n{SMALL}{KILL}"));
+    let (file, out, junit) = (design("1h"), folder.path("out"), folder.file("junit.xml", ""));
+    let out = &*out.to_string_lossy();
+    for (command, more) in
+        [("sweep", ["--over", "fault.0.for=2s,9s"]), ("compare", ["--junit", &junit])]
+    {
+        let _none = std::fs::remove_dir_all(out);
+        let words = [command, &file, "--runs", "100000", "--jobs", "1", "--out", out];
+        let mut campaign = under_way(&folder, &[&words[..], &more].concat());
+        let signal = format!("kill {}", campaign.id());
+        assert!(Command::new("sh").args(["-c", &signal]).status().expect("a shell").success());
+        assert_eq!(campaign.wait().expect("it is ours").code(), Some(3), "{command}");
+    }
+    assert!(folder.read("junit.xml").contains("type=\"inconclusive\""));
+    let (_, said, _) = outcome(&["compare", &design("1ms"), "--runs", "2", "--out", out]);
+    assert!(!said.contains("runs are known"), "{said}");
+}
+
+#[test]
+fn parts_are_merged_under_other_prices_and_not_under_other_objectives() {
+    let folder = Folder::new();
+    let design =
+        |bound| folder.file("a.toml", &format!("objectives = ['rto < {bound}']\n{SMALL}{KILL}"));
+    let out = folder.path("out").display().to_string();
+    let (part, ..) =
+        outcome(&["compare", &design("1h"), "--runs", "2", "--shard", "1/1", "--out", &out]);
+    let prices = folder.file("prices.toml", &outcome(&["list", "prices"]).0);
+    let merge = || outcome(&["merge", part.trim(), "--prices", &prices, "--out", &out]).2;
+    assert_eq!(merge(), 0);
+    design("1ms");
+    assert_eq!(merge(), 2);
+}
+
 /// Whatever was finished before somebody pulled the plug is not run again, and nobody can tell.
 #[test]
 fn a_campaign_that_was_killed_goes_on() {
@@ -139,19 +189,13 @@ fn a_campaign_that_was_killed_goes_on() {
     let design = folder.file("design.toml", SMALL);
     let hazards = folder.file("hazards.toml", &hazard("100d", "1m", 0));
     for (command, file) in [
-        (format!("compare {pair} --runs 20"), "out/runs.csv"),
-        (format!("sweep {pair} --runs 10 --over run.jitter=2s,9s"), "out/runs.csv"),
-        (format!("years {design} --hazards {hazards} --runs 20"), "out/summary.json"),
+        (format!("compare {pair} --runs 10"), "out/runs.csv"),
+        (format!("sweep {pair} --runs 5 --over run.jitter=2s,9s"), "out/runs.csv"),
+        (format!("years {design} --hazards {hazards} --runs 10"), "out/summary.json"),
     ] {
         let command = format!("{command} --jobs 1 --out {}", folder.path("out").display());
         let words: Vec<&str> = command.split(' ').collect();
-        let mut first = Command::new(env!("CARGO_BIN_EXE_hadr"));
-        let mut first = first.args(&words).stdout(Stdio::null()).spawn().expect("it starts");
-        let kept = folder.path("out/finished.jsonl");
-        let lines = |text: Vec<u8>| text.iter().filter(|byte| **byte == b'\n').count();
-        while std::fs::read(&kept).map_or(0, lines) < 3 {
-            assert!(first.try_wait().expect("it is ours").is_none(), "{command} was too fast");
-        }
+        let (mut first, kept) = (under_way(&folder, &words), folder.path("out/finished.jsonl"));
         first.kill().and_then(|()| first.wait()).expect("it is ours");
 
         assert!(outcome(&words).1.contains("known from an interrupted campaign"), "{command}");

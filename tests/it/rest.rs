@@ -11,7 +11,7 @@ use hadr::engine::time::{SimDuration, SimTime};
 use hadr::runner::record::Record;
 use hadr::runner::{Session, Watch};
 
-use crate::cases::{first_run, scenarios};
+use crate::cases::{EVENTS_OF_A_CASE, first_run, scenarios};
 use crate::runs::Case;
 
 /// All but the numbers of events: those that did not happen have none.
@@ -41,14 +41,26 @@ fn none_differs(count: usize, compare: impl Fn(usize) -> Option<String> + Sync) 
     assert!(differ.is_empty(), "{differ:#?}");
 }
 
-#[test]
-fn every_case_tells_the_same_history_whether_the_world_rests_or_not() {
+/// The cases whose runs are long, or the others.
+fn no_case_differs(long: bool) {
     let paths = scenarios("cases");
     none_differs(paths.len(), |index| {
         let name = paths[index].to_string_lossy();
         let case = Case::load(&name, &[]).expect("a committed scenario");
-        compare(&case, &name, first_run(&paths[index], &case))
+        let resting = first_run(&paths[index], &case);
+        ((EVENTS_OF_A_CASE < resting.events) == long).then(|| compare(&case, &name, resting))?
     });
+}
+
+#[test]
+fn every_short_case_tells_the_same_history_whether_the_world_rests_or_not() {
+    no_case_differs(false);
+}
+
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn the_long_cases_tell_the_same_history_too() {
+    no_case_differs(true);
 }
 
 /// Blows to a cluster that has rested for ten minutes: each seed strikes at another phase of every

@@ -37,6 +37,7 @@ fn site_loss(case: &str, sets: &[&str]) -> (Arc<Scenario>, Arc<Registry>) {
 
 /// Golden scenario G16: a copy each 15 minutes that takes 4 loses 11.5 on average, 19 at most.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_periodic_copy_loses_half_its_interval_and_its_duration() {
     const RUNS: u32 = 60;
     let (scenario, registry) = site_loss("sites/golden-g16-periodic-copy", &[]);

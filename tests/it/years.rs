@@ -101,6 +101,7 @@ fn the_solver_knows_two_of_three() {
 /// In the first all three are down for a thousand-millionth of the time; in the last, episodes take
 /// half of it. Within |z| < 5, as all of theory.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn splitting_finds_what_the_chain_says_however_rare() {
     let two_kinds = hazard("300d", "1d", 0) + &hazard("900d", "2d", 0);
     for hazards in
