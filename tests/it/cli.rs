@@ -372,6 +372,7 @@ fn the_older_designs_are_imported_and_run() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn without_arguments_the_designs_that_come_with_it_are_compared() {
     let folder = Folder::new();
     let out = folder.path("out").to_string_lossy().into_owned();

@@ -66,6 +66,7 @@ fn search(servers: usize, settings: Settings, budget: Budget) -> Option<&'static
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn no_order_of_messages_and_crashes_breaks_what_three_servers_agree_on() {
     for budget in [FOUR_LEADERS, A_CRASH, A_CRASH_AND_A_DELAY, A_WRITE_AND_A_DELAY] {
         assert_eq!(search(3, SETTINGS, budget), None);
