@@ -2,10 +2,11 @@
 //!
 //! A write is lost if it was acknowledged and the auditor's last look did not find it. The RPO is
 //! the age of the loss: from the acknowledgement of the oldest lost write to the onset that
-//! followed it (of an outage; if nobody noticed one, or data were damaged, the fault itself). A
-//! write acknowledged after every onset, by a deposed server say, has age zero, but counts among
-//! operations and bytes. A write whose outcome the client never heard is unknown, never lost. The
-//! RPO is censored unless every write acknowledged before the audit began was audited.
+//! followed it (of an outage; if nobody noticed one, or data were damaged, the fault itself); or to
+//! the last lost write, if all were lost from there to a later onset. A write acknowledged after
+//! every onset, by a deposed server say, has age zero, but counts among operations and bytes. A
+//! write whose outcome the client never heard is unknown, never lost. The RPO is censored unless
+//! every write acknowledged before the audit began was audited.
 //!
 //! Here: acknowledged writes, audits, and the sum of what is missing.
 //! Never here: a replication flow's schedule or lag.
@@ -85,6 +86,19 @@ impl Tracker {
         }
     }
 
+    /// The first onset behind the oldest lost write. If all writes are lost up to a later onset,
+    /// that one was a hiccup, and the loss reaches to the last of them.
+    fn end_of(&self, oldest: SimTime, onsets: &[SimTime]) -> Option<SimTime> {
+        let is_lost = |write: &&Write| self.present.get(&write.op) == Some(&false);
+        let later = || self.acknowledged.iter().skip_while(|write| !is_lost(write));
+        let last_lost = later().take_while(is_lost).last()?.at;
+        let survivor =
+            later().find(|write| !is_lost(write)).map_or(SimTime::NEVER, |write| write.at);
+        let behind = |at: SimTime| onsets.iter().copied().find(|onset| at <= *onset);
+        let goes_on = behind(last_lost).is_some_and(|onset| onset <= survivor);
+        behind(oldest).map(|first| if goes_on { first.max(last_lost) } else { first })
+    }
+
     /// `onsets` in order of time: of the outages, or the faults if there is no outage.
     pub(super) fn finish(&self, onsets: &[SimTime]) -> Option<Loss> {
         let first = self.acknowledged.iter().next()?.at;
@@ -111,8 +125,7 @@ impl Tracker {
             }
         });
         let age = |lost: SimTime| {
-            let onset = onsets.iter().find(|onset| lost <= **onset);
-            onset.map_or(SimDuration::ZERO, |onset| onset.since(lost))
+            self.end_of(lost, onsets).map_or(SimDuration::ZERO, |onset| onset.since(lost))
         };
         if loss.unaudited == 0 {
             loss.rpo = Some(loss.oldest_lost.map_or(SimDuration::ZERO, age));
@@ -146,12 +159,24 @@ mod tests {
         for (op, present) in [(1, true), (2, false), (3, false), (4, false)] {
             tracker.audited(OpId(op), present);
         }
-        let loss = tracker.finish(&[s(15), s(30), s(60)]).expect("writes");
+        let loss = tracker.finish(&[s(15), s(30)]).expect("writes");
         assert_eq!((loss.lost_ops, loss.lost_bytes), (3, 300));
         assert_eq!((loss.rpo, loss.rpo_at_least), (Some(SimDuration::from_secs(10)), false));
         tracker.audited(OpId(1), false);
-        let loss = tracker.finish(&[s(15), s(30), s(60)]).expect("writes");
+        let loss = tracker.finish(&[s(15), s(30)]).expect("writes");
         assert_eq!((loss.rpo, loss.rpo_at_least), (Some(SimDuration::from_secs(5)), true));
+    }
+
+    #[test]
+    fn a_hiccup_does_not_shorten_a_loss_and_a_second_loss_does_not_lengthen_it() {
+        let rpo = |third_is_there| {
+            let mut tracker = acknowledged(&[(1, 10), (2, 20), (3, 40), (4, 50), (5, 70)]);
+            for (op, present) in (1..).zip([true, false, third_is_there, false, true]) {
+                tracker.audited(OpId(op), present);
+            }
+            tracker.finish(&[s(30), s(60), s(90)]).and_then(|loss| loss.rpo)
+        };
+        assert_eq!([false, true].map(rpo), [30, 10].map(|age| Some(SimDuration::from_secs(age))));
     }
 
     #[test]

@@ -68,7 +68,7 @@ pub struct Measures {
     since: SimTime,
     disturbed: Option<SimTime>,
     /// Requests that are open before anything is measured.
-    early: BTreeMap<OpId, (ServiceName, ProcessId)>,
+    early: BTreeMap<OpId, (ServiceName, ProcessId, SimTime)>,
     services: Vec<outage::Tracker>,
     losses: Vec<loss::Tracker>,
     silences: Vec<silence::Tracker>,
@@ -154,7 +154,7 @@ impl Measures {
 
     /// Measuring begins: whoever waits for an answer waits from now on.
     fn begin(&mut self) {
-        while let Some((op, (service, by))) = self.early.pop_first() {
+        while let Some((op, (service, by, _))) = self.early.pop_first() {
             self.invoked(self.since, by, service, op);
         }
     }
@@ -184,14 +184,17 @@ impl Measures {
             if self.since <= entry.at {
                 self.invoked(entry.at, entry.by, service, op);
             } else {
-                self.early.insert(op, (service, entry.by));
+                self.early.insert(op, (service, entry.by, entry.at));
             }
             if let (true, Some(loss)) = (write, self.losses.get_mut(service.0 as usize)) {
                 loss.invoked(op, bytes);
             }
         } else if let Fact::Ended { service, op, outcome } = *fact {
-            self.early.remove(&op);
+            let early = self.early.remove(&op);
             if let Some(tracker) = self.services.get_mut(service.0 as usize) {
+                if let (Some((.., invoked)), Outcome::Served) = (early, outcome) {
+                    tracker.warmed(invoked, entry.at);
+                }
                 tracker.ended(entry, op, outcome);
                 if let Outcome::Served | Outcome::Refused = outcome {
                     self.silences[service.0 as usize].served(entry.at, entry.by);
@@ -268,10 +271,10 @@ impl Measures {
     }
 
     /// A process ended; if it was a client, its requests are over.
-    pub fn process_ended(&mut self, process: ProcessId) {
-        self.early.retain(|_, (_, by)| *by != process);
+    pub fn process_ended(&mut self, process: ProcessId, at: SimTime) {
+        self.early.retain(|_, (_, by, _)| *by != process);
         for tracker in &mut self.services {
-            tracker.abandoned(process);
+            tracker.abandoned(process, at);
         }
     }
 
@@ -301,6 +304,16 @@ impl Measures {
         let all_served = |at| self.services.iter().all(|service| service.all_served_since(at));
         self.disturbed.is_none_or(|at| at + self.stability <= now && all_served(at))
             && self.services.iter().all(|service| service.settled(now))
+    }
+
+    /// Whether anybody has asked for a service since measuring began.
+    pub fn was_asked(&self, service: ServiceName) -> bool {
+        self.services.get(service.0 as usize).is_some_and(outage::Tracker::was_asked)
+    }
+
+    /// Whether a service had served anybody when measuring began.
+    pub fn was_warm(&self, service: ServiceName) -> bool {
+        self.services.get(service.0 as usize).is_some_and(outage::Tracker::was_warm)
     }
 
     /// Whether every service answers, well or not, and for so long nothing was disturbed and no

@@ -2,20 +2,22 @@
 //!
 //! A request is *bad* if it fails, if its living client never hears of it, or if it takes longer
 //! than the noticeable delay: 1 s, or three times the 99 % quantile of the requests that were
-//! served before the first fault, whichever is larger. It is bad from invocation to failure, or
-//! from invocation plus that delay to completion or to the horizon. The union of bad intervals,
-//! joined across gaps under the stability window, are the outages. RTO: end minus onset, the last
-//! fault that struck before the outage began or within a noticeable delay after (the calls that it
-//! breaks were invoked before it), but not after the outage ended; without a fault the outage's own
-//! beginning. An outage that a longer run might have prolonged is censored: never dropped, never
-//! rounded down.
+//! served before the first fault, whichever is larger; that quantile is no less than the fastest
+//! request of the warm-up, since a fault may leave no time for any other. A request is bad from
+//! invocation to failure, or from invocation plus that delay to completion, to its client's death
+//! or to the horizon. The union of bad intervals, joined across gaps under the stability window,
+//! are the outages. RTO: end minus onset, the last fault that struck before the outage began or
+//! within a noticeable delay after (the calls that it breaks were invoked before it), but not after
+//! the outage ended; without a fault the outage's own beginning. An outage that a longer run might
+//! have prolonged, or after which nobody was served, is censored: never dropped, never rounded
+//! down.
 //!
 //! The first good request is the first to complete of the good requests that were invoked after
 //! both the onset and the invocation of the outage's first bad request: what a new client sees. One
 //! that was served before an onset without a fault (a hung request is bad later) counts as zero.
 //! Unavailable is the union of the bad intervals, and of the times between the ends of two bad
-//! requests, less than a stability window apart, between which no good one ended: requests that
-//! fail at once add up to the time in which all do.
+//! requests between which no good one ended: requests that fail at once, however rare they
+//! are, add up to the time in which all do.
 //! Data that were damaged are an outage until they are repaired, and no part of unavailable.
 //! A gap between acknowledgements belongs to the faults that struck in it and to the last one
 //! before it.
@@ -131,7 +133,7 @@ struct Slow {
     ended: SimTime,
     served: bool,
     event: EventId,
-    /// When the bad request before it ended, if no good one ended since, and not long ago.
+    /// When the bad request before it ended, if no good one ended since.
     barren_since: Option<SimTime>,
 }
 
@@ -144,6 +146,9 @@ pub(super) struct Tracker {
     onset_fixed: bool,
     horizon: Option<SimTime>,
     calm: Latencies,
+    /// When it first had an answer, and the warm-up's fastest request that was made after that.
+    up_since: Option<SimTime>,
+    fastest: Option<SimDuration>,
     unsettled: Vec<Slow>,
     pending: SmallMap<OpId, Pending>,
     without_good: BTreeSet<(SimTime, OpId)>,
@@ -152,10 +157,12 @@ pub(super) struct Tracker {
     bare_summed: SimDuration,
     bad_last: Option<SimTime>,
     strikes: Vec<Strike>,
-    /// Those since measuring began: the others brought the design up.
+    /// When faults struck, whatever `measure_from` says.
     struck: Vec<SimTime>,
     was_damaged: bool,
     since: SimTime,
+    served_last: Option<SimTime>,
+    /// The same, but that a gap also begins with the first request and ends with the load.
     ack_last: Option<SimTime>,
     ack_gap_max: SimDuration,
     /// Each living client that has had an answer: when it last asked, if that went well.
@@ -194,6 +201,9 @@ impl Tracker {
             struck: Vec::new(),
             was_damaged: false,
             since: setup.since,
+            up_since: None,
+            fastest: None,
+            served_last: None,
             ack_last: None,
             ack_gap_max: SimDuration::ZERO,
             last_good: SmallMap::new(),
@@ -204,6 +214,28 @@ impl Tracker {
     /// As settled by the first fault; the least one before.
     pub(super) fn noticeable(&self) -> SimDuration {
         self.noticeable.unwrap_or(self.noticeable_min)
+    }
+
+    /// Whether a request that was served cannot have waited for daemons to start.
+    fn was_up(&mut self, invoked: SimTime, ended: SimTime) -> bool {
+        *self.up_since.get_or_insert(ended) <= invoked
+    }
+
+    /// Whether it had served anybody when measuring began.
+    pub(super) fn was_warm(&self) -> bool {
+        self.up_since.is_some_and(|up| up <= self.since)
+    }
+
+    /// Whether anybody has asked since measuring began.
+    pub(super) const fn was_asked(&self) -> bool {
+        self.counts.invoked != 0
+    }
+
+    /// A request of the warm-up was served.
+    pub(super) fn warmed(&mut self, invoked: SimTime, ended: SimTime) {
+        if self.was_up(invoked, ended) {
+            self.fastest = self.fastest.into_iter().chain([ended.since(invoked)]).min();
+        }
     }
 
     pub(super) fn invoked(&mut self, at: SimTime, by: ProcessId, op: OpId) {
@@ -228,7 +260,8 @@ impl Tracker {
             Outcome::Served | Outcome::Refused => {
                 self.counts.acked += 1;
                 self.gap_ends(entry.at);
-                if self.noticeable.is_none() {
+                self.served_last = Some(entry.at);
+                if self.noticeable.is_none() && self.was_up(request.invoked, entry.at) {
                     self.calm.record(latency);
                 }
                 true
@@ -248,8 +281,7 @@ impl Tracker {
             let good = Good { invoked: request.invoked, ended: entry.at, event: entry.event };
             return self.good(good, request.by);
         }
-        let lately = |last: &SimTime| entry.at < *last + self.stability;
-        let barren_since = self.bad_last.replace(entry.at).filter(lately);
+        let barren_since = self.bad_last.replace(entry.at);
         let slow = Slow { request, ended: entry.at, served, event: entry.event, barren_since };
         if self.noticeable.is_some() {
             return self.bad(slow);
@@ -268,21 +300,33 @@ impl Tracker {
         damage.within(self.horizon).into_iter().for_each(|damage| self.join(damage));
     }
 
-    /// A process ended: nobody waits for its requests any more.
-    pub(super) fn abandoned(&mut self, by: ProcessId) {
+    /// A process ended: nobody waits for its requests any more, but somebody has.
+    pub(super) fn abandoned(&mut self, by: ProcessId, at: SimTime) {
         self.last_good.remove(&by);
         let theirs = |(_, request): &(OpId, Pending)| request.by == by;
         let open = self.pending.iter().map(|(op, request)| (*op, *request));
         for (op, request) in open.filter(theirs).collect::<Vec<_>>() {
             self.pending.remove(&op);
             self.without_good.remove(&(request.invoked, op));
-            self.counts.unknown += 1;
+            self.gives_up(request, at);
+        }
+    }
+
+    /// Nobody will hear how a request ends.
+    fn gives_up(&mut self, request: Pending, at: SimTime) {
+        self.counts.unknown += 1;
+        let from = request.invoked + self.noticeable();
+        if from < at {
+            self.add(Span { from, to: at, ..Span::of(request) });
         }
     }
 
     pub(super) fn struck(&mut self, at: SimTime) {
+        if at < self.since {
+            return; // it has brought the design up
+        }
         self.settle();
-        self.struck.extend((self.since <= at).then_some(at));
+        self.struck.push(at);
         if !self.onset_fixed {
             self.strikes.push(Strike { at, first_good: None, ack_gap: SimDuration::ZERO });
         }
@@ -298,7 +342,8 @@ impl Tracker {
         let in_time = |request: &Pending| now <= request.invoked + self.noticeable();
         let acked_lately = self.ack_last.is_none_or(|at| now < at + self.stability);
         let bad_long_ago = self.joined.last().is_none_or(|span| span.to + self.stability <= now);
-        acked_lately && bad_long_ago && self.pending.values().all(in_time)
+        let has_answered = self.served_last.is_some() || self.pending.is_empty();
+        has_answered && acked_lately && bad_long_ago && self.pending.values().all(in_time)
     }
 
     /// Whether each client has been served well since: calm says nothing of one that has not asked.
@@ -317,11 +362,7 @@ impl Tracker {
         self.gap_ends(end);
         let noticeable = self.noticeable();
         for request in std::mem::take(&mut self.pending).values() {
-            self.counts.unknown += 1;
-            let from = request.invoked + noticeable;
-            if from < end {
-                self.add(Span { from, to: end, ended_by: None, ..Span::of(*request) });
-            }
+            self.gives_up(*request, end);
         }
         let outages: Vec<_> = self.joined.iter().map(|span| self.outage(span, end)).collect();
         let worst = (0..outages.len()).max_by_key(|n| (outages[*n].rto, usize::MAX - n));
@@ -331,14 +372,22 @@ impl Tracker {
         let gap = self.strikes.iter().filter(gap_of).map(|strike| strike.ack_gap).max();
         let bare = self.bare.iter().map(|(from, to)| to.since(*from));
         // What is written while data are damaged is lost by their restore, within that outage.
-        let onsets: Vec<_> = match outages.is_empty() || self.was_damaged {
-            true => self.struck.clone(),
-            false => outages.iter().map(|outage| outage.onset).collect(),
+        let onsets: Vec<_> = if outages.is_empty() || self.was_damaged {
+            self.struck.clone()
+        } else {
+            let later = |at: &SimTime| self.onset_fixed && outages[0].onset < *at;
+            let onsets = outages.iter().map(|outage| outage.onset);
+            let onsets: BTreeSet<_> =
+                onsets.chain(self.struck.iter().copied().filter(later)).collect();
+            onsets.into_iter().collect()
         };
+        // What is still open may be shorter so far than one that is over.
+        let longest = outages.iter().map(|outage| outage.rto.span()).max().unwrap_or_default();
+        let is_open = worst.is_some_and(|worst| outages[worst].rto.censored());
         let counts = self.counts;
         ServiceMeasure {
             noticeable,
-            rto: worst.map_or(Rto::Lasted(SimDuration::ZERO), |worst| outages[worst].rto),
+            rto: if is_open { Rto::LongerThan(longest) } else { Rto::Lasted(longest) },
             worst,
             rto_first: first_good
                 .zip(onset)
@@ -368,7 +417,7 @@ impl Tracker {
             Some(strike) if span.broke <= strike.at => strike.first_good,
             Some(_) | None => span.good_after,
         };
-        let rto = if end < span.to + self.stability {
+        let rto = if end < span.to + self.stability || self.served_last < Some(span.to) {
             Rto::LongerThan(end.since(onset))
         } else {
             Rto::Lasted(span.to.since(onset))
@@ -382,7 +431,7 @@ impl Tracker {
         if self.noticeable.is_some() {
             return;
         }
-        let calm = self.calm.quantile(99, 100).unwrap_or(SimDuration::ZERO);
+        let calm = self.calm.quantile(99, 100).max(self.fastest).unwrap_or(SimDuration::ZERO);
         self.noticeable = Some(self.noticeable_min.max(calm.times(3)));
         // Only now is it known which were bad, and whether two bad ones followed each other.
         let mut bad_last = None;

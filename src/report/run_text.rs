@@ -167,6 +167,9 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
             let (onset, end) = (thousandths(outage.onset), thousandths(outage.to));
             let text = match rto {
                 Rto::Lasted(span) => format!("{} s, {onset} to {end}", rounded(span)),
+                Rto::LongerThan(span) if rto != outage.rto => {
+                    format!("> {} s; the run ended in another outage, from {onset}", rounded(span))
+                }
                 Rto::LongerThan(span) => {
                     format!("> {} s, from {onset}; the run ended first", rounded(span))
                 }

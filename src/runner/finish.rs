@@ -18,6 +18,7 @@ use crate::engine::core::Life;
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::faults::{Fate, Kind, Unstruck, When};
+use crate::history::ServiceName;
 use crate::measure::Measured;
 use crate::oracle::Gap;
 
@@ -124,8 +125,17 @@ impl Session {
         }
         split_brain.sort_by(|one, other| one.resource.cmp(&other.resource));
         let mut services: Vec<ServiceRecord> = Vec::new();
-        let all = self.names.services.iter().zip(measured.services);
-        for (service, measure) in all.filter(|(_, measure)| 0 < measure.requests()) {
+        let zero = SimTime::START + self.scenario.run.warm_up;
+        let unasked = |name| format!("nobody asked for {name}: raise its rate, or run.horizon");
+        gaps.extend(self.unasked().map(|name| Gap::Unseen { what: unasked(name) }));
+        let first_fault = faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min();
+        let all = (0..).map(ServiceName).zip(self.names.services.iter().zip(measured.services));
+        for (at, (service, measure)) in all.filter(|(_, (_, measure))| 0 < measure.requests()) {
+            let onset = measure.worst.map(|worst| measure.outages[worst].onset);
+            if onset.is_some() && onset < first_fault && !self.measures.was_warm(at) {
+                let what = format!("{service} was not up before the fault: lengthen run.warm_up");
+                gaps.push(Gap::Unseen { what });
+            }
             if let Some(loss) = measure.loss.as_ref().filter(|loss| loss.unaudited != 0) {
                 let (service, unaudited) = (service.clone(), loss.unaudited);
                 gaps.push(Gap::AuditIncomplete { service, unaudited });

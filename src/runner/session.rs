@@ -20,7 +20,7 @@ use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
 use crate::faults::{Fate, Kind};
-use crate::history::{Fact, NoteName, Role};
+use crate::history::{Fact, NoteName, Role, ServiceName};
 use crate::measure::{Measures, Setup};
 use crate::oracle::sometimes::Reached;
 use crate::oracle::{self, Oracle};
@@ -217,8 +217,19 @@ impl Session {
         let calm_first = SimTime::START + run.warm_up + run.stability; // if nothing goes wrong
         let now = self.world.now();
         let good_enough = || self.ends_when_violated && self.measures.limps(now, LIMPING_MAX);
-        let settled = calm_first <= now && (self.measures.settled(now) || good_enough());
+        let is_well = || self.measures.settled(now) && self.unasked().next().is_none();
+        let settled = calm_first <= now && (is_well() || good_enough());
         self.injuries.all_over() && settled && !self.oracle.waits(now)
+    }
+
+    /// Services of the workload that nobody has asked for since the warm-up: calm says nothing.
+    pub(super) fn unasked(&self) -> impl Iterator<Item = &String> {
+        let is_loaded =
+            |name: &String| self.scenario.loads.iter().any(|load| load.service == *name);
+        let services = (0..).map(ServiceName).zip(&self.names.services);
+        services
+            .filter(move |(at, name)| !self.measures.was_asked(*at) && is_loaded(name))
+            .map(|(_, name)| name)
     }
 
     /// The one loop. `done` is asked at whole seconds and after each event that made news, so that
@@ -357,7 +368,7 @@ impl Session {
 
     fn has_died(&mut self, process: ProcessId, by_itself: bool) {
         self.world.note(process, Fact::Died { by_itself });
-        self.measures.process_ended(process);
+        self.measures.process_ended(process, self.world.now());
         // The dead hold nothing; nobody else can say so.
         for claim in self.claims.of(process) {
             let (resource, role, term) = (claim.resource, claim.role, claim.term);

@@ -17,6 +17,7 @@ const SERVICE: ServiceName = ServiceName(0);
 enum What {
     Struck,
     Stopped,
+    Died,
     Invoked,
     Ended(Outcome),
 }
@@ -54,6 +55,11 @@ impl Script {
         self
     }
 
+    fn died(mut self, at: u64) -> Script {
+        self.events.push((at, 0, What::Died));
+        self
+    }
+
     fn play(mut self, setup: &Setup, scale: u64, end: u64) -> Measured {
         self.events.sort_by_key(|event| event.0);
         let mut measures = Measures::new(setup);
@@ -66,6 +72,10 @@ impl Script {
                 }
                 What::Stopped => {
                     measures.load_stopped(at);
+                    continue;
+                }
+                What::Died => {
+                    measures.process_ended(ProcessId(1), at);
                     continue;
                 }
                 What::Invoked => {
@@ -100,6 +110,7 @@ fn bad_requests_join_and_a_run_cut_off_stays_in_the_tail() {
         .served(99, 120)
         .failed(101, 110)
         .failed(130, 131)
+        .served(132, 132)
         .struck(40)
         .struck(98);
     let ended = requests.clone().seconds(300);
@@ -107,7 +118,7 @@ fn bad_requests_join_and_a_run_cut_off_stays_in_the_tail() {
     assert_eq!(ended.rto, Rto::Lasted(s(131).since(s(98))));
     // No good request ended between them.
     assert_eq!(ended.unavailable, SimDuration::from_secs(131 - 97));
-    assert_eq!((ended.acked, ended.failed, ended.unknown), (1, 3, 0));
+    assert_eq!((ended.acked, ended.failed, ended.unknown), (2, 3, 0));
 
     let cut_off = requests.seconds(160);
     assert_eq!(cut_off.rto, Rto::LongerThan(s(160).since(s(98))));
@@ -137,7 +148,13 @@ fn a_request_that_never_ends_is_bad_to_the_horizon_and_unknown() {
 
 #[test]
 fn outages_a_stability_window_apart_are_two_and_the_longest_counts() {
-    let two = Script::default().struck(10).failed(11, 14).struck(40).failed(44, 60).seconds(200);
+    let two = Script::default()
+        .struck(10)
+        .failed(11, 14)
+        .struck(40)
+        .failed(44, 60)
+        .served(61, 61)
+        .seconds(200);
     assert_eq!(spans(&two), [(s(11), s(14)), (s(44), s(60))]);
     assert_eq!(two.outages.iter().map(|outage| outage.onset).collect::<Vec<_>>(), [s(10), s(40)]);
     assert_eq!((two.rto, two.worst), (Rto::Lasted(SimDuration::from_secs(20)), Some(1)));
@@ -154,6 +171,48 @@ fn the_noticeable_delay_is_three_times_the_calm_99th_percentile() {
     assert_eq!(spans(&measure), [(s(310) + measure.noticeable, s(317))]);
     // What turned out to be no more than usual was no outage, nor was the time between.
     assert_eq!(measure.unavailable, s(317).since(s(310)) - measure.noticeable);
+}
+
+#[test]
+fn a_slow_service_that_is_struck_at_once_is_judged_by_its_warm_up() {
+    let setup = Setup { since: s(60), ..Setup::new(1, 0) };
+    let play = |script: Script| {
+        let script = script.served(59, 61).struck(61).served(62, 64).served(170, 172);
+        script.play(&setup, 1_000_000_000, 175).services.remove(0)
+    };
+    let starting = Script::default().served(1, 40).served(20, 40);
+    let measure = play(starting.clone().served(41, 45).served(50, 52));
+    assert_eq!((measure.noticeable, spans(&measure)), (SimDuration::from_secs(6), vec![]));
+    // Who has waited for the daemons to start says nothing of a calm day.
+    assert!(play(starting).noticeable < SimDuration::from_secs(4));
+}
+
+#[test]
+fn neither_the_wait_for_a_start_nor_who_brings_a_design_up_settles_what_is_calm() {
+    let setup = Setup { since: s(10), ..Setup::new(1, 0) };
+    let script = Script::default().struck(2).served(11, 30).served(31, 33).struck(40);
+    let measure = script.play(&setup, 1_000_000_000, 100).services.remove(0);
+    assert_eq!(measure.noticeable.as_millis() / 100, 60);
+}
+
+#[test]
+fn who_dies_while_it_waits_has_waited() {
+    let measure = Script::default().struck(10).never(11).died(50).served(70, 70).seconds(200);
+    assert_eq!(measure.rto, Rto::Lasted(SimDuration::from_secs(40)));
+}
+
+#[test]
+fn a_service_is_not_back_because_nobody_asks() {
+    let rare = Script::default().served(1, 1).struck(10).failed(20, 20).failed(100, 100);
+    let measure = rare.seconds(200);
+    assert_eq!(measure.rto, Rto::LongerThan(SimDuration::from_secs(190)));
+    assert_eq!(measure.unavailable, SimDuration::from_secs(80));
+}
+
+#[test]
+fn an_outage_that_has_just_begun_does_not_hide_a_long_one() {
+    let long = Script::default().struck(10).served(10, 110).struck(195).failed(196, 197);
+    assert_eq!(long.seconds(200).rto, Rto::LongerThan(SimDuration::from_secs(100)));
 }
 
 #[test]
@@ -332,8 +391,7 @@ impl Naive {
         let is_bad = |one: &(u64, u64, bool)| !one.2 || one.0 + self.noticeable < one.1;
         let ends: Vec<_> = ends.into_iter().map(|one| (one.0, one.1.unwrap(), one.2)).collect();
         let pairs = ends.windows(2).filter(|two| two.iter().all(is_bad));
-        let barren = pairs.map(|two| (two[0].1, two[1].1));
-        barren.filter(|gap| gap.1 < gap.0 + self.stability).collect()
+        pairs.map(|two| (two[0].1, two[1].1)).collect()
     }
 
     fn unavailable(&self) -> u64 {
@@ -381,7 +439,9 @@ proptest! {
             let seen_by = in_units(outage.to).min(from + noticeable);
             let struck = strikes.iter().chain(&[0]).filter(|at| **at <= seen_by).max();
             prop_assert_eq!(Some(&in_units(outage.onset)), struck);
-            prop_assert_eq!(outage.rto.censored(), end < in_units(outage.to) + stability);
+            let to = in_units(outage.to);
+            let is_back = naive.requests.iter().any(|one| one.2 && Some(to) <= one.1);
+            prop_assert_eq!(outage.rto.censored(), end < to + stability || !is_back);
         }
     }
 }
@@ -413,7 +473,9 @@ proptest! {
         prop_assert!(spans.clone().all(|one| one.from <= one.to && one.to <= horizon));
         prop_assert!(spans.clone().all(|one| one.onset <= one.to));
         prop_assert!(measure.outages.windows(2).all(|two| two[0].to < two[1].from));
-        prop_assert_eq!(spans.map(|one| one.rto).max(), measure.worst.map(|_| measure.rto));
+        prop_assert_eq!(spans.clone().any(|one| one.rto.censored()), measure.rto.censored());
+        let longest = spans.map(|one| one.rto.span()).max();
+        prop_assert_eq!(longest, measure.worst.map(|_| measure.rto.span()));
         for outage in &measure.outages {
             let took = outage.first_good.map(|good| good.ended.since(good.invoked));
             prop_assert!(took.is_none_or(|took| took <= measure.noticeable));
