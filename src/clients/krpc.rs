@@ -156,10 +156,12 @@ impl<S: Service> Calls<S> {
         number
     }
 
-    /// Closes the connections on which nothing is awaited: their names are looked up anew.
+    /// Closes the connections on which nothing is awaited any more: their names are looked up anew.
     pub fn leave_idle(&mut self, ctx: &mut Ctx<'_>) {
-        for (_, link) in self.links.extract_if(.., |_, link| link.unanswered == 0) {
-            ctx.close(link.conn);
+        let is_idle = |server: &ProcessId| self.open.iter().all(|(_, (to, _))| to != server);
+        for (_, link) in self.links.extract_if(.., |server, _| is_idle(server)) {
+            ctx.cancel(link.limit.unwrap_or(Timer::NONE));
+            ctx.abort(link.conn);
         }
     }
 

@@ -91,20 +91,20 @@ fn a_pool_that_was_full_when_the_statestored_died_stays_full_for_half_a_minute()
 
 /// After a cut two statestoreds are active for a while. A daemon that registers anew with the one
 /// that then gives way goes on listening to it, and does not hear that another daemon is gone: its
-/// queries wait for that one until TCP gives up.
+/// queries wait for that one until their calls time out.
 #[test]
 fn daemons_go_on_listening_to_a_standby_after_a_cut() {
     let faults = r#"fault=[{ kind = "cut", target = "site:east", from = "site:west", at = "0s",
                              for = "50s" },
                            { kind = "power-loss", target = "impalad1", at = "4m", for = "1h" }]"#;
-    let sets = ["run.horizon=21m", faults];
+    let sets = ["run.horizon=11m", faults];
     let case = Case::load("impala/two-active-statestores", &sets).expect("a committed scenario");
     let blacklists = NoteName::named("impala/blacklists");
     let is_deaf = |seed: &u64| {
         let watch = Watch { history: true, ..Watch::default() };
         let Watched { record, history, .. } = case.open(*seed, watch).finish_watched();
         let death = record.faults[1].at.expect("it struck");
-        let late = death + SimDuration::from_secs(600);
+        let late = death + SimDuration::from_secs(290);
         history.iter().filter(|entry| late < entry.at).any(|entry| {
             matches!(Fact::read(&entry.note), Some(Fact::Noted { name, .. }) if name == blacklists)
         })

@@ -301,6 +301,7 @@ const WHERE: &[(&str, &[&str])] = &[
     ("metastores-cut", &["metastore.client.connection.timeout", "metastore.rawstore.impl"]),
     ("proxied", &["backup", "check", "fall", "inter", "redispatch", "retries", "rise"]),
     ("database-proxied", &["httpchk"]),
+    ("warehouse", &["hadr.metastore.hedges", "metastore.execute.setugi"]),
     (
         "address-moves",
         &[
@@ -325,7 +326,7 @@ const WHERE: &[(&str, &[&str])] = &[
         &[
             "hadr.hive-repl.interval",
             "hadr.hive-repl.source",
-            "metastore.event.db.listener.timetolive",
+            "metastore.repl.event.db.listener.timetolive",
         ],
     ),
     (
@@ -364,7 +365,7 @@ const WHERE: &[(&str, &[&str])] = &[
         ],
     ),
     ("impalad-silent-one-thread", &["statestore_update_tcp_timeout_seconds"]),
-    ("impalad-cut-off", &["status_report_max_retry_s"]),
+    ("impalad-cut-off", &["backend_client_rpc_timeout_ms", "status_report_max_retry_s"]),
     ("impalad-dies", &["blacklisting_enabled", "retry_failed_queries"]),
     (
         "statestored-away",
@@ -407,6 +408,7 @@ const WHERE: &[(&str, &[&str])] = &[
             "consensus_rpc_timeout_ms",
             "default_rpc_timeout",
             "follower_unavailable_considered_failed_sec",
+            "kudu_operation_timeout_ms",
             "leader_failure_exp_backoff_max_delta_ms",
             "table_locations_ttl_ms",
             "tserver_unresponsive_timeout_ms",

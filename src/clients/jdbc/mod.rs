@@ -410,11 +410,11 @@ impl Pool {
                 Adder::Sleeps { backoff } => {
                     self.connect(0, backoff.scaled(3, 2).min(BACKOFF_MAX), ctx);
                 }
-                Adder::Connects { conn, .. } => {
+                Adder::Connects { conn, .. } if tag.arg == 1 => {
                     ctx.abort(conn);
                     self.fails_to_connect(ctx);
                 }
-                Adder::Rests => {}
+                Adder::Connects { .. } | Adder::Rests => {} // the back-off of a pool before it
             },
             TEST => {
                 if let Some(at) = self.waiting.iter().position(of_ticket) {

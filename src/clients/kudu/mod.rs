@@ -43,8 +43,10 @@ const MASTERS: u32 = TSERVERS + Calls::<TabletServerService>::TIMER_KINDS;
 pub struct KuduClientOptions {
     /// `kudu_master_hosts`
     pub masters: Vec<ProcessId>,
-    /// `default_rpc_timeout`, also of whole operations.
+    /// `default_rpc_timeout`: of a call to a master.
     pub timeout: SimDuration,
+    /// `KuduSession::SetTimeoutMillis`: of an operation, and of its calls to tablet servers.
+    pub operation_timeout: SimDuration,
     /// `table_locations_ttl_ms`
     pub locations_live: SimDuration,
     /// The first of [`KuduClient::TIMER_KINDS`] tag kinds that belong to it.
@@ -129,13 +131,13 @@ impl KuduClient {
 
     /// Begins an operation under a number that is not in use.
     pub fn begin(&mut self, number: u64, request: TabletRequest, ctx: &mut Ctx<'_>) {
-        let limit = ctx.arm(self.options.timeout, self.tag(LIMIT, number));
+        let limit = ctx.arm(self.options.operation_timeout, self.tag(LIMIT, number));
         let is_fresh = self.expiry.is_some_and(|expiry| ctx.now().monotonic < expiry);
         let is_located =
             is_fresh && self.tablets.get(&request.tablet()).is_some_and(Locations::has_leader);
         let doing = Doing {
             request,
-            deadline: ctx.now().monotonic.after(self.options.timeout),
+            deadline: ctx.now().monotonic.after(self.options.operation_timeout),
             limit,
             waits: Waits::Pause,
             is_located,

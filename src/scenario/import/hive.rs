@@ -7,7 +7,7 @@
 use super::super::complaint::{Place, Wrong, shortened};
 use super::cluster::{Cluster, Deriver, Run, list};
 use super::host_and_port;
-use super::resources::Resources;
+use super::resources::{Resources, Set};
 use super::secrets::bare_address;
 use super::zoo::HostTable;
 use crate::engine::time::SimDuration;
@@ -30,6 +30,7 @@ pub(super) fn add(
     keys: &mut Resources,
     (table, [behind, databases]): (&HostTable, [&[String]; 2]),
 ) -> Result<Cluster, Wrong> {
+    hedging(keys);
     let mut deriver = Deriver::of(cluster, keys, table);
     let set = URIS.iter().find(|key| deriver.keys.place(key).is_some());
     let uris = set.and_then(|key| Some((*key, deriver.keys.take(key)?)));
@@ -59,6 +60,18 @@ pub(super) fn add(
     }
     deriver.databases(false, databases)?;
     Ok(deriver.cluster)
+}
+
+/// Hive's own file may tell its clients of HDFS how to find a NameNode.
+fn hedging(keys: &mut Resources) {
+    let hedges = |name: &String, set: &mut Set| {
+        name.starts_with("dfs.client.failover.proxy.provider")
+            && set.value.ends_with("RequestHedgingProxyProvider")
+    };
+    if let Some((_, set)) = keys.set.extract_if(.., hedges).last() {
+        let name = "hadr.metastore.hedges".to_string();
+        keys.set.insert(name.clone(), Set { name, value: "true".to_string(), ..set });
+    }
 }
 
 /// How many addresses of Metastores clients know.

@@ -91,8 +91,10 @@ pub const LEFT_ALONE: NoteSpec = NoteSpec {
     headline: true,
 };
 
-/// `RetriableCommand`: so often a file is tried before the job fails.
-const ATTEMPTS: u32 = 3;
+/// `RetriableCommand`: so often a file is tried before its map fails.
+const TRIES: u32 = 3;
+/// In all four of `mapreduce.map.maxattempts`; then the job fails.
+const ATTEMPTS: u32 = 4 * TRIES;
 
 const ROUND: u32 = 1;
 const STARTED: u32 = 2;
@@ -386,6 +388,9 @@ impl DistCp {
                     Step::Reads
                 };
                 self.maps[at] = Some(Map { step, ..map });
+            }
+            (Err(_), _) if map.failures + TRIES < ATTEMPTS => {
+                self.maps[at] = Some(self.look((path, now), map.failures + TRIES, ctx));
             }
             (result, _) => self.ended(at, result.is_ok(), ctx),
         }

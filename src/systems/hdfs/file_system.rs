@@ -63,6 +63,11 @@ impl ClientOptions {
         }
     }
 
+    /// The same with `RequestHedgingProxyProvider`.
+    pub(super) fn hedging(self) -> ClientOptions {
+        ClientOptions { provider: Provider::Hedging, ..self }
+    }
+
     /// The proxy of a `FileSystem`.
     pub fn proxy(&self, id: ProxyId, ctx: &Ctx<'_>) -> Proxy {
         let count = self.namenodes.len();

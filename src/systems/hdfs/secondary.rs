@@ -90,6 +90,8 @@ pub struct SecondaryNameNode {
     /// When the round that runs began.
     began: Monotonic,
     image: Option<Arc<Image>>,
+    /// `lastAppliedTxId`: it has that image in memory, and loads only another one.
+    loaded: Option<u64>,
     edits: Vec<Edit>,
     merge_errors: u64,
 }
@@ -107,6 +109,7 @@ impl SecondaryNameNode {
             last_checkpoint: None,
             began: Monotonic::default(),
             image: None,
+            loaded: None,
             edits: Vec::new(),
             merge_errors: 0,
             setup: Arc::new(setup),
@@ -243,7 +246,8 @@ impl SecondaryNameNode {
     fn merge(&mut self, ctx: &mut Ctx<'_>) {
         self.doing = Doing::Merging;
         let costs = &self.options.costs;
-        let inodes = self.image.as_ref().map_or(0, |image| image.namespace.inodes());
+        let loads = self.image.as_ref().filter(|image| self.loaded.take() != Some(image.txid));
+        let inodes = loads.map_or(0, |image| image.namespace.inodes());
         let bytes = self.image.as_ref().map_or(0, |image| image.bytes(costs.image_inode_bytes));
         let span = costs
             .replay
@@ -258,7 +262,7 @@ impl SecondaryNameNode {
         match self.image.as_ref().and_then(|image| merged(image, &self.edits)) {
             Some(image) => {
                 let image = Arc::new(image);
-                self.merge_errors = 0;
+                (self.loaded, self.merge_errors) = (Some(image.txid), 0);
                 let record = ImageRecord(Arc::clone(&image));
                 ctx.replace(storage::file(image.txid), record, Tag::new(SAVED));
                 self.doing = Doing::Saving(image);

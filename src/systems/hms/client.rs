@@ -38,6 +38,10 @@ pub trait TableCalls: Clone + Send + 'static {
     const TIMER_KINDS: u32 = MetaStoreClient::TIMER_KINDS;
     /// Whether tables' events can be asked for.
     const TELLS_EVENTS: bool = false;
+    /// The first of the tag kinds of a thread.
+    fn base_kind(thread: u32) -> u32 {
+        LIBRARY + thread * Self::TIMER_KINDS
+    }
     /// One call at a time.
     fn call(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>);
     /// `false`: the connection is not its own.

@@ -6,7 +6,7 @@
 
 use super::api::{AUDIT_ENDED, HMS_PORT, HmsClientAdmin, HmsClientCommand};
 use super::changes::Changer;
-use super::client::{LIBRARY, TableCalls, TableClient};
+use super::client::{TableCalls, TableClient};
 use super::inserts::Inserter;
 use super::keys;
 use super::local::LocalMetastore;
@@ -129,7 +129,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     if build.population.of_role(METASTORE).next().is_none() {
         // As with an empty metastore.thrift.uris: each process has its own.
         let thread = |n| {
-            let base_kind = LIBRARY + n * LocalMetastore::TIMER_KINDS;
+            let base_kind = LocalMetastore::base_kind(n);
             Ok(LocalMetastore::new(handler_options(build, placed, base_kind)?))
         };
         let calls = (0..threads).map(thread).collect::<Result<_, String>>()?;
@@ -137,7 +137,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     }
     let options = metastore_options(build.population, &placed.config, &placed.name)?;
     let thread = |n: u32| {
-        let base_kind = LIBRARY + n * MetaStoreClient::TIMER_KINDS;
+        let base_kind = MetaStoreClient::base_kind(n);
         MetaStoreClient::new(MetaStoreOptions { base_kind, ..options.clone() })
     };
     let calls = (0..threads).map(thread).collect();

@@ -24,7 +24,7 @@ use crate::history::{Fact, ResourceName};
 /// What a Metastore is made with.
 #[derive(Clone, Debug)]
 pub(super) struct HmsOptions {
-    retry_attempts: u64,
+    pub(super) retry_attempts: u64,
     retry_interval: SimDuration,
     call_work: SimDuration,
     /// Who numbers events, in the history.

@@ -151,12 +151,12 @@ key_table! {
         sweep: (s(30), s(7_200)),
         mechanism: "hms/pool",
     }
-    /// How long events are kept; seconds.
+    /// How long events are kept where `repl.cm.enabled` is, as replication demands; seconds.
     EVENT_DB_LISTENER_TTL: SimDuration {
-        name: "metastore.event.db.listener.timetolive",
-        deprecated: &["hive.metastore.event.db.listener.timetolive"],
+        name: "metastore.repl.event.db.listener.timetolive",
+        deprecated: &["hive.repl.event.db.listener.timetolive"],
         unit: Secs,
-        stock: &[(HIVE_4_0, s(86_400))],
+        stock: &[(HIVE_4_0, s(864_000))],
         sweep: (s(60), s(864_000)),
         mechanism: "hms/repl",
     }
@@ -275,6 +275,24 @@ key_table! {
         stock: &[(HIVE_4_0, s(900))],
         sweep: (s(60), s(86_400)),
         mechanism: "hms/repl",
+    }
+    /// Whether a Metastore acts as its client's user, as with Kerberos it always does: each call
+    /// then has a new HDFS client, which does not know who is active.
+    EXECUTE_SETUGI: bool {
+        name: "metastore.execute.setugi",
+        deprecated: &["hive.metastore.execute.setugi"],
+        unit: Plain,
+        stock: &[(HIVE_4_0, true)],
+        sweep: (false, true),
+        mechanism: "hms/warehouse",
+    }
+    /// Whether its own file names `RequestHedgingProxyProvider`, whatever other clients of HDFS do.
+    HADR_HEDGES: bool {
+        name: "hadr.metastore.hedges",
+        unit: Plain,
+        stock: &[(HIVE_4_0, false)],
+        sweep: (false, true),
+        mechanism: "hms/warehouse",
     }
     /// From a Metastore's start to its open port.
     HADR_START: SimDuration {

@@ -3,7 +3,7 @@
 //! Here: its rounds: everything at first, then events since the last one, as long as those last.
 //! Never here: how a Metastore is called (`clients::metastore`); data of tables (`hdfs::distcp`).
 //! Modelled on: Hive 4.0 `ReplDumpTask`, `ReplLoadTask` in a scheduled query; events are cleaned
-//! after `metastore.event.db.listener.timetolive`.
+//! after `metastore.repl.event.db.listener.timetolive`.
 //! Left out: the staging directory, open transactions (a first dump waits an hour for them), tables
 //! that are dropped, several databases at a time.
 
@@ -154,7 +154,7 @@ impl HiveRepl {
         let at = ctx.now().monotonic;
         self.tables.clear();
         match self.cursor {
-            Some(cursor) if self.events_live <= at.since(cursor.at) => {
+            Some(cursor) if self.events_live < at.since(cursor.at) => {
                 ctx.note(Fact::Noted { name: STUCK.note(), fields: [0; 4] });
             }
             Some(Cursor { event, .. }) => {

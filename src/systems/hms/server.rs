@@ -28,6 +28,9 @@ pub(super) const HOUSE: u32 = 2;
 /// The first tag kind of its handler.
 pub(super) const HANDLER: u32 = HOUSE + Housekeeping::TIMER_KINDS;
 
+/// `HikariPool.checkFailFast` sleeps so long before it gives up.
+const FAIL_FAST_PAUSE: SimDuration = SimDuration::from_secs(1);
+
 /// Whom a call is for.
 #[derive(Clone, Copy, Debug)]
 enum Caller {
@@ -36,6 +39,9 @@ enum Caller {
     Itself(Duty),
 }
 
+/// A call that waits for its directory: its connection, its number there, what it wants.
+type Waiting = (Conn, u32, HmsRequest);
+
 /// A Metastore.
 #[derive(Clone)]
 pub(super) struct Metastore {
@@ -43,9 +49,11 @@ pub(super) struct Metastore {
     start: SimDuration,
     house: Option<Housekeeping>,
     handler: Option<Handler<Caller>>,
+    /// How often it has not reached its database at its start.
+    failures: u64,
     is_open: bool,
     /// None: the design has no HDFS.
-    warehouse: Option<Warehouse<(Conn, u32, HmsRequest)>>,
+    warehouse: Option<Warehouse<Waiting>>,
 }
 
 impl Metastore {
@@ -53,15 +61,15 @@ impl Metastore {
     pub(super) fn new(
         options: HmsOptions,
         house: Option<HouseOptions>,
-        hdfs: Option<DfsClient>,
+        warehouse: Option<Warehouse<Waiting>>,
         start: SimDuration,
     ) -> Metastore {
-        let (house, warehouse) = (house.map(Housekeeping::new), hdfs.map(Warehouse::new));
         Metastore {
             options: Arc::new(options),
             start,
-            house,
+            house: house.map(Housekeeping::new),
             handler: None,
+            failures: 0,
             is_open: false,
             warehouse,
         }
@@ -71,15 +79,20 @@ impl Metastore {
         self.warehouse.as_mut().map(|warehouse| &mut warehouse.hdfs)
     }
 
-    /// `HMSHandler.init` comes before the port, and nobody repeats it. Who sets a cluster up has
-    /// seen to the order.
+    /// `HMSHandler.init` comes before the port; `PersistenceManagerProvider.retry` makes a pool
+    /// for each attempt. Who sets a cluster up has seen to the order.
     fn open(&mut self, ctx: &mut Ctx<'_>) {
         let Some(handler) = self.handler.as_ref().filter(|_| !self.is_open) else { return };
         match if ctx.starts() == 1 { Some(true) } else { handler.has_started() } {
             Some(true) => {
                 self.is_open = true;
+                self.hdfs().into_iter().for_each(|hdfs| hdfs.start(ctx));
                 ctx.listen::<ThriftHiveMetastore>(HMS_PORT);
                 ctx.arm(THREADS_AFTER, Tag::new(THREADS));
+            }
+            Some(false) if self.failures + 1 < self.options.retry_attempts => {
+                (self.failures, self.handler) = (self.failures + 1, None);
+                ctx.arm(FAIL_FAST_PAUSE, Tag::new(START));
             }
             Some(false) => ctx.exit("it cannot reach its database at its start"),
             None => {}
@@ -158,9 +171,6 @@ impl Process for Metastore {
             (Input::Timer(Tag { kind: START, .. }), _) => {
                 let mut handler = Handler::new(Arc::clone(&self.options));
                 handler.start(ctx);
-                if let Some(hdfs) = self.hdfs() {
-                    hdfs.start(ctx);
-                }
                 self.handler = Some(handler);
             }
             (Input::Timer(Tag { kind: THREADS, .. }), _) => {

@@ -13,6 +13,7 @@ use super::inserts;
 use super::keys::{self, HIVE_4_0};
 use super::repl::{self, HiveRepl};
 use super::server::{HANDLER, HOUSE, Metastore};
+use super::warehouse::Warehouse;
 use crate::clients::metastore::wire;
 use crate::engine::process::Process;
 use crate::history::Role;
@@ -72,7 +73,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The Metastore.
 pub const SYSTEM: System = System {
     name: "hms",
-    model_version: 5,
+    model_version: 6,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -132,7 +133,10 @@ fn metastore(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>,
     let options = handler_options(build, placed, HANDLER)?;
     let house = house_options(build, placed)?;
     let hdfs = default_file_system(build.population, placed.group.as_deref());
-    Ok(Box::new(Metastore::new(options, house, hdfs, placed.config.get(keys::HADR_START))))
+    let hedges = placed.config.get(keys::HADR_HEDGES);
+    let hdfs = hdfs.map(|hdfs| if hedges { hdfs.with_hedging() } else { hdfs });
+    let warehouse = hdfs.map(|hdfs| Warehouse::new(hdfs, placed.config.get(keys::EXECUTE_SETUGI)));
+    Ok(Box::new(Metastore::new(options, house, warehouse, placed.config.get(keys::HADR_START))))
 }
 
 /// None: there is no house to keep.

@@ -21,17 +21,23 @@ const DIRECTORY: FilePath = FilePath { directory: 1 << 36, name: 0 };
 #[derive(Clone)]
 pub(super) struct Warehouse<C> {
     pub(super) hdfs: DfsClient,
+    /// `TUGIBasedProcessor` closes a user's file systems after each call.
+    forgets: bool,
     waiting: BTreeMap<CallId, C>,
 }
 
 impl<C> Warehouse<C> {
-    pub(super) const fn new(hdfs: DfsClient) -> Warehouse<C> {
-        Warehouse { hdfs, waiting: BTreeMap::new() }
+    pub(super) const fn new(hdfs: DfsClient, forgets: bool) -> Warehouse<C> {
+        Warehouse { hdfs, forgets, waiting: BTreeMap::new() }
     }
 
     pub(super) fn mkdirs(&mut self, call: C, ctx: &mut Ctx<'_>) {
         let request = ClientRequest::Mkdirs { path: DIRECTORY, content: ContentHash(0) };
-        self.waiting.insert(self.hdfs.call(request, ctx), call);
+        let id = match self.forgets {
+            true => self.hdfs.call_afresh(request, ctx),
+            false => self.hdfs.call(request, ctx),
+        };
+        self.waiting.insert(id, call);
     }
 
     /// The next call that has waited, and whether it has its directory.

@@ -403,6 +403,8 @@ interface! {
     /// A client and a coordinator.
     ImpalaHiveServer2(Sql) {
         Sql::Execute(..) => "ExecuteStatement",
+        Sql::Poll => "GetOperationStatus",
+        Sql::Running => "running",
         Sql::Done(..) => "done",
         Sql::Failed(_) => "error",
     }
@@ -428,6 +430,10 @@ pub enum Statement {
 pub enum Sql {
     /// `ExecuteStatement` and `FetchResults`
     Execute(u32, Statement),
+    /// `GetOperationStatus`
+    Poll,
+    /// Its answer.
+    Running,
     /// It is done; what the Metastore said, if it was asked.
     Done(u32, Option<HmsResponse>),
     /// It was cancelled, or somebody whom it needs has failed.
@@ -439,6 +445,7 @@ impl Sql {
         Some(match self {
             Sql::Execute(number, _) => Turn::Asks(*number),
             Sql::Done(number, _) | Sql::Failed(number) => Turn::Answers(*number),
+            Sql::Poll | Sql::Running => return None,
         })
     }
 }

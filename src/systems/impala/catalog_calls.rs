@@ -25,6 +25,8 @@ const OVER: u32 = 0x31;
 pub(super) enum For {
     /// A client's statement that the catalogd carries out.
     Statement(Asked),
+    /// An insert's partition. `ClientRequestState::UpdateCatalog` makes one attempt.
+    Insert(Asked),
     /// A piece of metadata, by its number.
     Fetch(u64),
     /// The operator.
@@ -104,7 +106,7 @@ impl CatalogCalls {
             Called::Answer(answer) => Some(answer),
             Called::Failed { .. } => {
                 call.attempts += 1;
-                if call.attempts < self.attempts {
+                if call.attempts < self.attempts && !matches!(call.whom, For::Insert(_)) {
                     self.under_way.insert(number, call);
                     ctx.arm(self.pause, Tag::with(AGAIN, number));
                     return;

@@ -11,7 +11,7 @@ use crate::engine::dice::{Purpose, below};
 use crate::engine::digest::hash;
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
 use crate::history::{Action, ContentHash, Fact, OpId, Outcome, Position, SessionName};
-use crate::systems::hms::api::{HmsResponse, TableName, changed_table, object_of};
+use crate::systems::hms::api::{HmsResponse, TableCalls, TableName, changed_table, object_of};
 use crate::systems::{Operation, Operations};
 
 const TABLE: Purpose = Purpose::named("sql-client/table");
@@ -117,11 +117,14 @@ impl Process for SqlClient {
                     ctx.discard(slot);
                 }
             }
-            Input::Timer(Tag { arg, .. }) => {
+            Input::Timer(Tag { kind: Operations::NEXT, arg }) => {
                 let thread = usize::try_from(arg).expect("a thread");
                 if let Some((thread, operation)) = self.operations.next(thread, ctx) {
                     self.query(thread, operation, ctx);
                 }
+            }
+            Input::Timer(tag) => {
+                self.threads.iter_mut().for_each(|thread| thread.session.on_timer(tag, ctx));
             }
             Input::Admin(slot) => match ctx.take::<SqlClientAdmin>(slot) {
                 SqlClientCommand::StopLoad => self.operations.stop(),
@@ -143,7 +146,8 @@ impl Process for SqlClient {
         }
     }
 
-    fn tag_name(&self, _tag: Tag) -> &'static str {
-        Operations::THINK_TIME
+    fn tag_name(&self, tag: Tag) -> &'static str {
+        let mut threads = self.threads.iter();
+        threads.find_map(|thread| thread.session.tag_name(tag)).unwrap_or(Operations::THINK_TIME)
     }
 }

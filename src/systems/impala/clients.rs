@@ -49,7 +49,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
                 },
                 Some(_) | None => About::Known,
             };
-            let sessions = servers.into_iter().map(Session::new).collect();
+            let sessions = servers.into_iter().zip(0..).map(Session::new).collect();
             Ok(Box::new(SqlClient::new(about, operations, sessions)))
         },
     },
@@ -64,13 +64,13 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         build: |build, placed| {
             let (service, operations, servers) = threads(&[DDL, INSERT], build, placed)?;
             if placed.load.as_ref().is_some_and(|load| load.service == DDL) {
-                let calls = servers.into_iter().map(Session::new).collect();
+                let calls = servers.into_iter().zip(0..).map(Session::new).collect();
                 return Ok(Box::new(TableClient::new(service, operations, calls)));
             }
             if build.population.of_role("namenode").next().is_none() {
                 return Err(format!("{}: {INSERT} needs a namenode", placed.name));
             }
-            let calls = servers.into_iter().map(Inserts::new).collect();
+            let calls = servers.into_iter().zip(0..).map(Inserts::new).collect();
             Ok(Box::new(TableClient::new(service, operations, calls)))
         },
     },

@@ -4,7 +4,7 @@
 //! Never here: what a fragment does (`executor`), how many queries may run (`admission`).
 //! Modelled on: Impala `coordinator.cc`, `query-driver.cc`, `ImpalaServer::
 //! CancelQueriesOnFailedBackends`.
-//! Left out: reports of fragments that are still at work.
+//! Left out: reports of fragments that are still at work; a client that waits to close its query.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use super::membership::Membership;
 use super::system::{BLACKLISTED, BLACKLISTS, CANCELLED};
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::Tag;
+use crate::engine::process::{Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::Fact;
 use crate::systems::hms::api::TableName;
@@ -25,6 +25,8 @@ use crate::systems::hms::api::TableName;
 pub(super) const SILENCE: u32 = 0x50;
 /// The kind of the timer for [`Coordinator::give_up`].
 pub(super) const QUEUED: u32 = 0x51;
+/// The kind of the timer for [`Coordinator::on_exec_timeout`].
+pub(super) const EXEC: u32 = 0x52;
 
 /// How far an executor is with its fragment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +43,21 @@ pub(super) struct Query {
     insert: Option<(TableName, u64)>,
     executors: BTreeMap<ProcessId, Stage>,
     began: Monotonic,
-    is_retry: bool,
+    /// Until all executors have taken their fragments.
+    limit: Timer,
+    /// No try comes after this one.
+    is_last: bool,
+    /// `blacklisted_executor_addresses`: who has failed it. They count without any blacklist too.
+    avoids: Vec<ProcessId>,
+    /// Its client has an error or another try, and `StartBackendExec` still waits.
+    is_cancelled: bool,
+}
+
+impl Query {
+    /// Executors that have not taken their fragments.
+    fn awaited(&self) -> impl Iterator<Item = ProcessId> {
+        self.executors.iter().filter(|(_, stage)| **stage == Stage::Asked).map(|(one, _)| *one)
+    }
 }
 
 /// The coordinating part of a daemon.
@@ -49,6 +65,8 @@ pub(super) struct Query {
 pub(super) struct Coordinator {
     /// `retry_failed_queries`
     retries: bool,
+    /// How long an executor may take to accept its fragment.
+    exec_max: SimDuration,
     /// How long an executor may say nothing of its fragment.
     silence_max: SimDuration,
     /// None: any number of queries may run.
@@ -60,20 +78,26 @@ pub(super) struct Coordinator {
 impl Coordinator {
     pub(super) const fn new(
         retries: bool,
+        exec_max: SimDuration,
         silence_max: SimDuration,
         admission: Option<Admission<Query>>,
     ) -> Coordinator {
-        Coordinator { retries, silence_max, admission, queries: BTreeMap::new(), last: 0 }
+        Coordinator { retries, exec_max, silence_max, admission, queries: BTreeMap::new(), last: 0 }
     }
 
     /// `GetMaxReportRetryMs`, checked ten times as often: an executor that was cut off while it had
-    /// a fragment will never say how it ended.
+    /// a fragment will never say how it ended. Such a query is not tried again.
     pub(super) fn look_for_silence(&mut self, peers: &mut Peers, ctx: &mut Ctx<'_>) {
         ctx.arm(self.silence_max.scaled(1, 10), Tag::new(SILENCE));
         let now = ctx.now().monotonic;
-        let is_over = |query: &Query| self.silence_max <= now.since(query.began);
-        let over = self.queries.iter().filter(|(_, query)| is_over(query));
-        for id in over.map(|(id, _)| *id).collect::<Vec<_>>() {
+        let mut over = Vec::new();
+        for (id, query) in &mut self.queries {
+            if self.silence_max <= now.since(query.began) {
+                query.is_last = true;
+                over.push(*id);
+            }
+        }
+        for id in over {
             self.fail(id, peers, ctx);
         }
     }
@@ -86,8 +110,16 @@ impl Coordinator {
         peers: &mut Peers,
         ctx: &mut Ctx<'_>,
     ) {
-        let began = ctx.now().monotonic;
-        let query = Query { asked, insert, executors: BTreeMap::new(), began, is_retry: false };
+        let query = Query {
+            asked,
+            insert,
+            executors: BTreeMap::new(),
+            began: ctx.now().monotonic,
+            limit: Timer::NONE,
+            is_last: !self.retries || insert.is_some(),
+            avoids: Vec::new(),
+            is_cancelled: false,
+        };
         self.submit(query, peers, ctx);
     }
 
@@ -129,8 +161,9 @@ impl Coordinator {
     }
 
     /// A query that was admitted is over.
-    fn end(&mut self, id: QueryId) -> Option<Query> {
+    fn end(&mut self, id: QueryId, ctx: &mut Ctx<'_>) -> Option<Query> {
         let query = self.queries.remove(&id)?;
+        ctx.cancel(query.limit);
         self.admission.iter_mut().for_each(Admission::release);
         Some(query)
     }
@@ -140,7 +173,8 @@ impl Coordinator {
         self.last += 1;
         let life = u64::from(ctx.me().0) << 40 | u64::from(ctx.starts()) << 28;
         let id = QueryId(life + self.last);
-        let executors = peers.membership.executors(ctx.now().monotonic);
+        let mut executors = peers.membership.executors(ctx.now().monotonic);
+        executors.retain(|executor| !query.avoids.contains(executor));
         if executors.is_empty() {
             self.admission.iter_mut().for_each(Admission::release);
             return fail(query.asked, ctx);
@@ -155,14 +189,32 @@ impl Coordinator {
             peers.links.send(*executor, ControlMessage::Execute { query: id, next, writes }, ctx);
         }
         query.executors = executors.into_iter().map(|one| (one, Stage::Asked)).collect();
+        query.limit = ctx.arm(self.exec_max, Tag::with(EXEC, id.0));
         self.queries.insert(id, query);
     }
 
     /// An executor has taken its fragment.
-    pub(super) fn on_executing(&mut self, id: QueryId, executor: ProcessId) {
-        let query = self.queries.get_mut(&id);
-        if let Some(stage) = query.and_then(|query| query.executors.get_mut(&executor)) {
-            *stage = Stage::Executing;
+    pub(super) fn on_executing(
+        &mut self,
+        (id, executor): (QueryId, ProcessId),
+        peers: &mut Peers,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let Some(query) = self.queries.get_mut(&id) else { return };
+        query.executors.entry(executor).and_modify(|stage| *stage = Stage::Executing);
+        if query.is_cancelled && query.awaited().next().is_none() {
+            self.fail(id, peers, ctx);
+        }
+    }
+
+    /// Whoever has not taken its fragment by now is to blame.
+    pub(super) fn on_exec_timeout(&mut self, id: QueryId, peers: &mut Peers, ctx: &mut Ctx<'_>) {
+        let Some(query) = self.queries.get_mut(&id) else { return };
+        let silent: Vec<ProcessId> = query.awaited().collect();
+        if !silent.is_empty() {
+            silent.iter().for_each(|one| blacklist(*one, &mut peers.membership, ctx));
+            query.avoids.extend(silent);
+            self.fail(id, peers, ctx);
         }
     }
 
@@ -178,19 +230,17 @@ impl Coordinator {
         query.executors.insert(executor, Stage::Finished);
         match ending {
             Ending::Well => {}
-            Ending::Unreachable(daemon) => {
+            Ending::Unreachable(daemon) if daemon != ctx.me() => {
                 blacklist(daemon, &mut peers.membership, ctx);
-                self.fail(id, peers, ctx);
-                return None;
+                query.avoids.push(daemon);
             }
-            Ending::NoData => {
-                query.is_retry = true; // another try would find no more
-                self.fail(id, peers, ctx);
-                return None;
-            }
+            // Another try would have the same coordinator, and find no more.
+            Ending::Unreachable(_) | Ending::NoData => query.is_last = true,
         }
-        if query.executors.values().all(|stage| *stage == Stage::Finished) {
-            let Query { asked, insert, .. } = self.end(id)?;
+        if ending != Ending::Well || query.is_cancelled && query.awaited().next().is_none() {
+            self.fail(id, peers, ctx);
+        } else if query.executors.values().all(|stage| *stage == Stage::Finished) {
+            let Query { asked, insert, .. } = self.end(id, ctx)?;
             if let Some((name, content)) = insert {
                 return Some(Insert { asked, name, content, query: id });
             }
@@ -201,9 +251,13 @@ impl Coordinator {
 
     /// A daemon cannot be reached: fragments that it has not taken will not be executed.
     pub(super) fn on_broken(&mut self, executor: ProcessId, peers: &mut Peers, ctx: &mut Ctx<'_>) {
-        let asked = |query: &Query| query.executors.get(&executor) == Some(&Stage::Asked);
-        let failed: Vec<QueryId> =
-            self.queries.iter().filter(|(_, query)| asked(query)).map(|(id, _)| *id).collect();
+        let mut failed = Vec::new();
+        for (id, query) in &mut self.queries {
+            if query.awaited().any(|one| one == executor) {
+                query.avoids.push(executor);
+                failed.push(*id);
+            }
+        }
         if !failed.is_empty() {
             blacklist(executor, &mut peers.membership, ctx);
         }
@@ -216,7 +270,7 @@ impl Coordinator {
         let is_gone = |(executor, stage): (&ProcessId, &Stage)| {
             *stage != Stage::Finished && !peers.membership.has(*executor)
         };
-        let queries = self.queries.iter();
+        let queries = self.queries.iter().filter(|(_, query)| !query.is_cancelled);
         queries.filter(move |(_, query)| query.executors.iter().any(is_gone)).map(|(id, _)| *id)
     }
 
@@ -225,7 +279,8 @@ impl Coordinator {
         self.without(peers).next().is_some()
     }
 
-    /// Queries that do are cancelled.
+    /// Queries that do are cancelled. One that is not yet started everywhere keeps its place in the
+    /// pool: `StartBackendExec` waits for its calls whatever happens.
     pub(super) fn on_members(&mut self, peers: &mut Peers, ctx: &mut Ctx<'_>) {
         let failed: Vec<QueryId> = self.without(peers).collect();
         if !failed.is_empty() {
@@ -233,21 +288,33 @@ impl Coordinator {
             ctx.note(Fact::Noted { name: CANCELLED.note(), fields });
         }
         for id in failed {
-            self.fail(id, peers, ctx);
+            match self.queries.get_mut(&id) {
+                Some(query) if query.awaited().next().is_some() => {
+                    let told = query.clone();
+                    query.is_cancelled = true;
+                    self.retry_or_fail(told, peers, ctx);
+                }
+                _ => self.fail(id, peers, ctx),
+            }
         }
     }
 
     fn fail(&mut self, id: QueryId, peers: &mut Peers, ctx: &mut Ctx<'_>) {
-        let Some(query) = self.end(id) else { return };
+        let Some(query) = self.end(id, ctx) else { return };
         for (executor, stage) in &query.executors {
             if *stage != Stage::Finished && peers.membership.has(*executor) {
                 peers.links.send(*executor, ControlMessage::Cancel(id), ctx);
             }
         }
-        if self.retries && !query.is_retry && query.insert.is_none() {
-            self.submit(Query { is_retry: true, ..query }, peers, ctx);
-        } else {
-            fail(query.asked, ctx);
+        if !query.is_cancelled {
+            self.retry_or_fail(query, peers, ctx);
+        }
+    }
+
+    fn retry_or_fail(&mut self, query: Query, peers: &mut Peers, ctx: &mut Ctx<'_>) {
+        match query.is_last {
+            true => fail(query.asked, ctx),
+            false => self.submit(Query { is_last: true, ..query }, peers, ctx),
         }
     }
 }

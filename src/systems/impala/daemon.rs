@@ -14,7 +14,7 @@ use super::api::{
 };
 use super::catalog::{Catalog, Catalogd, Planned};
 use super::catalog_calls::{CatalogCalls, For};
-use super::coordinator::{Coordinator, QUEUED, SILENCE};
+use super::coordinator::{Coordinator, EXEC, QUEUED, SILENCE};
 use super::executor::{Executor, REPORT, WORKED, Wish};
 use super::files::{Asked, Done, Files, PREPARE};
 use super::gossip::Gossip;
@@ -81,6 +81,7 @@ impl Impalad {
             peers: Peers { membership: Membership::new(me, listed), links: Links::default() },
             coordinator: Coordinator::new(
                 config.get(keys::RETRY_FAILED_QUERIES),
+                config.get(keys::BACKEND_CLIENT_TIMEOUT),
                 config.get(keys::STATUS_REPORT_MAX_RETRY).scaled(6, 5),
                 Admission::read(config)?,
             ),
@@ -210,8 +211,10 @@ impl Impalad {
                 self.inbound.insert(conn, from);
             }
             ConnEvent::Message(slot) if self.inbound.contains_key(&conn) => {
-                if let Sql::Execute(number, statement) = ctx.take::<ImpalaHiveServer2>(slot) {
-                    self.execute((conn, number), statement, ctx);
+                match ctx.take::<ImpalaHiveServer2>(slot) {
+                    Sql::Execute(number, statement) => self.execute((conn, number), statement, ctx),
+                    Sql::Poll => ctx.send::<ImpalaHiveServer2>(conn, Sql::Running),
+                    Sql::Running | Sql::Done(..) | Sql::Failed(_) => {}
                 }
             }
             ConnEvent::Message(slot) => ctx.discard(slot),
@@ -239,15 +242,15 @@ impl Impalad {
             Statement::Insert(name, content) => {
                 self.coordinator.execute(asked, Some((name, content)), &mut self.peers, ctx);
             }
-            Statement::Ddl(request) => self.ask_catalogd(asked, request, ctx),
+            Statement::Ddl(request) => self.ask_catalogd(For::Statement(asked), request, ctx),
             Statement::Files(from) => self.files.list(asked, from, ctx),
         }
     }
 
-    fn ask_catalogd(&mut self, asked: Asked, request: HmsRequest, ctx: &mut Ctx<'_>) {
+    fn ask_catalogd(&mut self, whom: For, request: HmsRequest, ctx: &mut Ctx<'_>) {
         let is_change = matches!(request, HmsRequest::CreateTable(..));
         let message = CatalogMessage::ExecDdl(request, self.is_synced && is_change);
-        self.calls.call(For::Statement(asked), message, self.subscriber.catalogd(), ctx);
+        self.calls.call(whom, message, self.subscriber.catalogd(), ctx);
     }
 
     /// What the catalogd has answered and published, and statements that have their metadata.
@@ -268,7 +271,7 @@ impl Impalad {
                         };
                         catalog.on_answer(number, answer, catalogd, ctx);
                     }
-                    (For::Statement(asked), _) => {
+                    (For::Statement(asked) | For::Insert(asked), _) => {
                         self.on_carried_out(asked, &message, answer, ctx);
                     }
                     (For::Fetch(_) | For::Nobody, _) => {}
@@ -338,7 +341,7 @@ impl Impalad {
                 }
                 Done::Inserted(insert) => {
                     let partition = HmsRequest::CreateTable(insert.name, insert.content);
-                    self.ask_catalogd(insert.asked, partition, ctx);
+                    self.ask_catalogd(For::Insert(insert.asked), partition, ctx);
                 }
             }
         }
@@ -367,7 +370,9 @@ impl Impalad {
             ControlMessage::Cancel(query) | ControlMessage::Reported(query) => {
                 return executor.forget(query);
             }
-            ControlMessage::Executing(query, by) => return coordinator.on_executing(query, by),
+            ControlMessage::Executing(query, by) => {
+                return coordinator.on_executing((query, by), peers, ctx);
+            }
             ControlMessage::Taken(query) => return executor.on_taken(query, &mut peers.links, ctx),
             ControlMessage::TransmitData(_) => return,
         };
@@ -391,6 +396,7 @@ impl Process for Impalad {
                 BELIEVE => {}
                 PREPARE => self.files.prepare(ctx),
                 SILENCE => self.coordinator.look_for_silence(&mut self.peers, ctx),
+                EXEC => self.coordinator.on_exec_timeout(QueryId(tag.arg), &mut self.peers, ctx),
                 QUEUED => self.coordinator.give_up(tag.arg, ctx),
                 WORKED => self.executor.on_worked(QueryId(tag.arg), &mut self.peers.links, ctx),
                 REPORT => self.executor.report_again(QueryId(tag.arg), &mut self.peers.links, ctx),
@@ -434,6 +440,7 @@ impl Process for Impalad {
             WORKED => "fragment",
             REPORT => "status report interval",
             SILENCE => "silent executor check",
+            EXEC => "backend RPC time-out",
             QUEUED => "admission queue time-out",
             _ => Subscriber::tag_name(tag)
                 .or(CatalogCalls::tag_name(tag))

@@ -10,7 +10,7 @@ use super::system::{WITHOUT_FILE, WITHOUT_PARTITION};
 use crate::clients::metastore::Called;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent};
+use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::history::Fact;
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableCalls, TableName};
 
@@ -59,8 +59,8 @@ fn compare((mut partitions, more): Page, (mut files, more_files): Page) -> (Page
 }
 
 impl Inserts {
-    pub(super) const fn new(server: ProcessId) -> Inserts {
-        Inserts { session: Session::new(server), audit: None, ended: None }
+    pub(super) fn new(thread: (ProcessId, u32)) -> Inserts {
+        Inserts { session: Session::new(thread), audit: None, ended: None }
     }
 
     fn on_ended(&mut self, ended: Ended, ctx: &mut Ctx<'_>) {
@@ -103,8 +103,16 @@ impl TableCalls for Inserts {
         is_mine
     }
 
+    fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
+        self.session.on_timer(tag, ctx);
+    }
+
     fn ended(&mut self) -> Option<Called> {
         self.ended.take()
+    }
+
+    fn tag_name(&self, tag: Tag) -> Option<&'static str> {
+        self.session.tag_name(tag)
     }
 }
 

@@ -353,6 +353,15 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "impala/coordinator",
     }
+    /// How long a coordinator waits until an executor has taken its fragment; milliseconds.
+    BACKEND_CLIENT_TIMEOUT: SimDuration {
+        name: "backend_client_rpc_timeout_ms",
+        unit: Millis,
+        zero: Refused,
+        stock: &[(IMPALA_5_0, s(300))],
+        sweep: (s(10), s(600)),
+        mechanism: "impala/coordinator",
+    }
     /// The lease of a statestored whose list is in ZooKeeper, which no release of Impala can.
     HADR_STATESTORED_LEASE: SimDuration {
         name: "hadr.statestored.lease",

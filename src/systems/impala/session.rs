@@ -1,16 +1,21 @@
 //! Session: a client's connection to a coordinator, one statement at a time.
 //!
-//! Here: opening it, numbering statements.
+//! Here: opening it, numbering statements, asking whether one still runs.
 //! Never here: which address, what a failure means for whoever asks.
 //! Modelled on: a JDBC client of HiveServer2's protocol: one host in its URL, no time-out, and no
 //! statement is repeated.
+//! Left out: that nobody polls while a statement is planned.
 
 use super::api::{HS2_PORT, ImpalaHiveServer2, Sql, Statement};
 use crate::clients::metastore::Called;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent};
+use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
+use crate::engine::time::SimDuration;
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableCalls};
+
+/// impala-shell's longest pause. By a poll a client notices that its coordinator's host is gone.
+const POLL: SimDuration = SimDuration::from_secs(1);
 
 /// How a statement ended. `Err`: an error, or no connection.
 pub(super) type Ended = Result<Option<HmsResponse>, ()>;
@@ -25,10 +30,11 @@ pub(super) struct Session {
     asked: Option<Statement>,
     number: u32,
     ended: Option<Ended>,
+    poll: (Tag, Timer),
 }
 
 impl Session {
-    pub(super) const fn new(server: ProcessId) -> Session {
+    pub(super) fn new((server, thread): (ProcessId, u32)) -> Session {
         Session {
             server,
             count: 0,
@@ -37,6 +43,7 @@ impl Session {
             asked: None,
             number: 0,
             ended: None,
+            poll: (Tag::new(Session::base_kind(thread)), Timer::NONE),
         }
     }
 
@@ -59,12 +66,21 @@ impl Session {
             }
             (Some(conn), Some(statement)) if self.is_open => {
                 ctx.send::<ImpalaHiveServer2>(conn, Sql::Execute(self.number, statement));
+                self.poll_later(ctx);
             }
             _ => {}
         }
     }
 
-    fn end(&mut self, ended: Ended) {
+    fn poll_later(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.poll.1);
+        if self.asked.is_some() {
+            self.poll.1 = ctx.arm(POLL, self.poll.0);
+        }
+    }
+
+    fn end(&mut self, ended: Ended, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.poll.1);
         if self.asked.take().is_some() {
             self.ended = Some(ended);
         }
@@ -86,8 +102,9 @@ impl Session {
                 self.send(ctx);
             }
             ConnEvent::Message(slot) => match ctx.take::<ImpalaHiveServer2>(slot) {
-                Sql::Done(_, said) => self.end(Ok(said)),
-                Sql::Failed(_) | Sql::Execute(..) => self.end(Err(())),
+                Sql::Done(_, said) => self.end(Ok(said), ctx),
+                Sql::Running => self.poll_later(ctx),
+                Sql::Failed(_) | Sql::Execute(..) | Sql::Poll => self.end(Err(()), ctx),
             },
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
             ConnEvent::Refused
@@ -96,7 +113,7 @@ impl Session {
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 (self.conn, self.is_open) = (None, false);
-                self.end(Err(()));
+                self.end(Err(()), ctx);
             }
         }
         true
@@ -115,8 +132,18 @@ impl TableCalls for Session {
         self.on_event(conn, event, ctx)
     }
 
+    fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
+        if let Some(conn) = self.conn.filter(|_| tag == self.poll.0) {
+            ctx.send::<ImpalaHiveServer2>(conn, Sql::Poll);
+        }
+    }
+
     fn ended(&mut self) -> Option<Called> {
         self.take_ended().map(called)
+    }
+
+    fn tag_name(&self, tag: Tag) -> Option<&'static str> {
+        (tag == self.poll.0).then_some("status poll")
     }
 }
 

@@ -191,7 +191,7 @@ fn rules(build: &Build<'_>) -> Rules {
 /// Impala.
 pub const SYSTEM: System = System {
     name: "impala",
-    model_version: 5,
+    model_version: 6,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {

@@ -23,6 +23,9 @@ use crate::protocols::raft::{Change, Config as Group, Server};
 
 const PLACEMENT: Purpose = Purpose::named("kudu/placement");
 
+/// `unresponsive_ts_rpc_timeout_ms`: for so long a place for a replica is looked for.
+const TASK_MAX: SimDuration = SimDuration::from_secs(3_600);
+
 /// What it is made with.
 #[derive(Clone, Debug)]
 pub(super) struct CatalogOptions {
@@ -45,13 +48,15 @@ pub(super) struct Catalog {
     newest: BTreeMap<Tablet, Arc<Located>>,
     /// When it last heard each tablet server.
     heard: BTreeMap<Server, Monotonic>,
+    /// `AsyncAddReplicaTask`s that have found no server yet, and since when.
+    wanting: BTreeMap<Tablet, (Located, Monotonic)>,
     draws: u64,
 }
 
 impl Catalog {
     pub(super) fn new(options: CatalogOptions) -> Catalog {
         let (tablets, newest, heard) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Catalog { options, tablets, newest, heard, draws: 0 }
+        Catalog { options, tablets, newest, heard, wanting: BTreeMap::new(), draws: 0 }
     }
 
     /// Each replica of a tablet, and whether it leads. Empty: nobody ever has.
@@ -65,6 +70,7 @@ impl Catalog {
 
     pub(super) fn takes_over(&mut self) {
         self.newest.clone_from(&self.tablets);
+        self.wanting.clear();
     }
 
     pub(super) fn heard(&mut self, from: Server, ctx: &Ctx<'_>) {
@@ -138,6 +144,12 @@ impl Catalog {
         for report in reports {
             self.look_at_one(from, report, consensus, ctx);
         }
+        for (tablet, (located, since)) in std::mem::take(&mut self.wanting) {
+            let goes_on = ctx.now().monotonic.since(since) < TASK_MAX;
+            if goes_on && !self.mends(&located, Remedy::Add, consensus, ctx) {
+                self.wanting.insert(tablet, (located, since));
+            }
+        }
     }
 
     fn look_at_one(
@@ -165,19 +177,23 @@ impl Catalog {
         }
         if new.leader == Some(from) && !is_changing {
             let members: Vec<_> = new.config.members.iter().copied().zip(health).collect();
-            if let Some(remedy) = remedy(&members, from, self.options.replicas) {
-                self.mends(&new, remedy, consensus, ctx);
+            self.wanting.remove(&tablet);
+            if let Some(remedy) = remedy(&members, from, self.options.replicas)
+                && !self.mends(&new, remedy, consensus, ctx)
+            {
+                self.wanting.insert(tablet, (new, ctx.now().monotonic));
             }
         }
     }
 
+    /// `false`: there is no server for another replica.
     fn mends(
         &mut self,
         located: &Located,
         remedy: Remedy,
         consensus: &mut Consensus,
         ctx: &mut Ctx<'_>,
-    ) {
+    ) -> bool {
         let Located { tablet, leader, ref config, .. } = *located;
         let change = match remedy {
             Remedy::Evict(server) => Some((EVICTS, server, Change::Remove(server))),
@@ -190,11 +206,11 @@ impl Catalog {
                 extra.map(|server| (ADDS, server, Change::Add(server)))
             }
         };
-        if let (Some(leader), Some((note, server, change))) = (leader, change) {
-            let fields = [server.0.into(), tablet.into(), 0, 0];
-            ctx.note(Fact::Noted { name: note.note(), fields });
-            consensus.order(leader, Ask::Change(tablet, change, config.index), ctx);
-        }
+        let (Some(leader), Some((note, server, change))) = (leader, change) else { return false };
+        let fields = [server.0.into(), tablet.into(), 0, 0];
+        ctx.note(Fact::Noted { name: note.note(), fields });
+        consensus.order(leader, Ask::Change(tablet, change, config.index), ctx);
+        true
     }
 }
 

@@ -97,7 +97,9 @@ fn options(
     }
     let timeout = placed.config.get(keys::DEFAULT_RPC_TIMEOUT);
     let locations_live = placed.config.get(keys::TABLE_LOCATIONS_TTL);
-    Ok(KuduClientOptions { masters, timeout, locations_live, base_kind })
+    let said = placed.config.get(keys::OPERATION_TIMEOUT);
+    let operation_timeout = if said.is_zero() { timeout } else { said };
+    Ok(KuduClientOptions { masters, timeout, operation_timeout, locations_live, base_kind })
 }
 
 fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {

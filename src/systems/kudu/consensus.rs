@@ -34,7 +34,7 @@ const CALLS: u32 = 0x26;
 
 /// Operations that fit into `consensus_max_batch_size_bytes`.
 const BATCH_MAX: usize = 3_000;
-/// `tablet_copy_idle_timeout_sec`
+/// `tablet_copy_idle_timeout_sec`. Who asks again then joins the copy that is under way.
 const COPY_MAX: SimDuration = SimDuration::from_secs(600);
 
 /// What a server's replicas are made with.

@@ -133,12 +133,21 @@ key_table! {
         sweep: (s(5), s(600)),
         mechanism: "kudu/placement",
     }
-    /// How long a client tries to carry out an operation, and waits for one answer; milliseconds.
+    /// How long a client waits for a master's answer; milliseconds.
     DEFAULT_RPC_TIMEOUT: SimDuration {
         name: "default_rpc_timeout",
         unit: Millis,
         zero: Refused,
         stock: &[(KUDU_1_18, s(10))],
+        sweep: (s(2), s(180)),
+        mechanism: "kudu/client",
+    }
+    /// How long it tries to carry out an operation; milliseconds. 0, as in a bare session: as long
+    /// as it waits for a master. Impala, whose flag this is, says 180 s.
+    OPERATION_TIMEOUT: SimDuration {
+        name: "kudu_operation_timeout_ms",
+        unit: Millis,
+        stock: &[(KUDU_1_18, s(0))],
         sweep: (s(2), s(180)),
         mechanism: "kudu/client",
     }

@@ -108,7 +108,7 @@ const SIZES: [SizeSpec; 2] = [
 /// Kudu.
 pub const SYSTEM: System = System {
     name: "kudu",
-    model_version: 4,
+    model_version: 5,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {

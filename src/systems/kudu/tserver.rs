@@ -179,7 +179,11 @@ impl Node {
                 return self.consensus.is_asked(asker, (tablet, from, request), ctx);
             }
             Ask::Fetch(tablet) => {
-                if let Some(to) = self.servers.get(&asker.0) {
+                let mut copies = self.copies.values_mut();
+                if let Some(copy) = copies.find(|(it, (conn, _))| (*it, *conn) == (tablet, asker.0))
+                {
+                    copy.1 = asker;
+                } else if let Some(to) = self.servers.get(&asker.0) {
                     let flow = ctx.start_flow(*to, options.tablet_bytes.max(1), None);
                     self.copies.insert(flow, (tablet, asker));
                 }

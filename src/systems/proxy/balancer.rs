@@ -115,7 +115,8 @@ pub(super) struct Balancer<I: Interface> {
 
 impl<I: Interface> Balancer<I> {
     pub(super) fn new(options: Options, question: Option<Question<I>>) -> Balancer<I> {
-        let server = Server { up: true, against: 0, check: None };
+        // `srv->check.health = rise`: at first one failed check is enough.
+        let server = Server { up: true, against: options.fall.saturating_sub(1), check: None };
         let servers = vec![server; options.servers.len()];
         Balancer {
             options,
@@ -187,9 +188,9 @@ impl<I: Interface> Balancer<I> {
         ctx.arm(self.options.inter, Tag::with(CHECK, server as u64));
     }
 
-    /// `srv_shutdown_streams`: who is connected through to a server has to connect anew.
+    /// `srv_shutdown_streams`: who was given to a server has to connect anew.
     fn shut_down(&mut self, server: usize, ctx: &mut Ctx<'_>) {
-        let through = self.sessions.iter().filter(|(_, at)| at.server == server && at.connected);
+        let through = self.sessions.iter().filter(|(_, at)| at.server == server);
         let through: Vec<u64> = through.map(|(session, _)| *session).collect();
         through.into_iter().for_each(|session| self.end(session, ctx));
     }
@@ -201,8 +202,8 @@ impl<I: Interface> Balancer<I> {
         at.limit = ctx.arm(self.options.connect_max, Tag::with(CONNECT_OVER, session));
     }
 
-    /// The server of a session did not answer.
-    fn fails(&mut self, session: u64, ctx: &mut Ctx<'_>) {
+    /// The server of a session did not answer. Who has waited for a time-out does not sleep too.
+    fn fails(&mut self, session: u64, has_waited: bool, ctx: &mut Ctx<'_>) {
         let Some(at) = self.sessions.get_mut(&session) else { return };
         ctx.cancel(at.limit);
         at.other = None;
@@ -219,6 +220,9 @@ impl<I: Interface> Balancer<I> {
             if 1 < (0..self.servers.len()).filter(|n| self.takes_turns(*n)).count() {
                 return self.connect(session, ctx);
             }
+        }
+        if has_waited {
+            return self.connect(session, ctx);
         }
         ctx.arm(TURN_AROUND, Tag::with(AGAIN, session));
     }
@@ -329,7 +333,7 @@ impl<I: Interface> Balancer<I> {
                 if is_client || at.connected {
                     self.end(session, ctx);
                 } else {
-                    self.fails(session, ctx);
+                    self.fails(session, false, ctx);
                 }
             }
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
@@ -359,7 +363,7 @@ impl<I: Interface + Clone + Send> Process for Balancer<I> {
                         if let Some(other) = self.sessions.get(&arg).and_then(|at| at.other) {
                             ctx.abort(other);
                         }
-                        self.fails(arg, ctx);
+                        self.fails(arg, true, ctx);
                     }
                 }
             }

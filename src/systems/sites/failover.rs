@@ -30,6 +30,12 @@ const SAVED: u32 = 2;
 const ANSWERS: u32 = 3;
 const DECIDES: u32 = 4;
 const STEPS: u32 = 5;
+const ARMS: u32 = 6;
+
+/// Until the site has served once it is looked at so often, whatever the interval of checks.
+const BRINGING_UP: SimDuration = SimDuration::from_secs(5);
+/// For half an hour at most.
+const BRINGING_UP_LOOKS: u64 = 360;
 
 /// Copies before users return: one while they go on, and one of what they wrote during that.
 const COPIES: u64 = 2;
@@ -135,11 +141,24 @@ impl SiteFailover {
         ctx.note(Fact::Noted { name: name.note(), fields: [field, 0, 0, 0] });
     }
 
+    /// Whether the last round has seen its site serve; the next one begins.
+    fn next_round(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let namenodes = self.plan.sites.get(self.site).map_or(&[][..], |site| &site.namenodes);
+        self.watch.look(namenodes, &self.plan.databases, ctx)
+    }
+
+    fn wait_for_service(&mut self, looks: u64, ctx: &mut Ctx<'_>) {
+        if looks == BRINGING_UP_LOOKS {
+            self.watch.arm();
+        } else if !self.watch.is_armed() {
+            self.next_round(ctx);
+            ctx.arm(BRINGING_UP, Tag::with(ARMS, looks + 1));
+        }
+    }
+
     fn look(&mut self, ctx: &mut Ctx<'_>) {
-        let plan = Arc::clone(&self.plan);
-        ctx.arm(plan.interval, Tag::new(CHECK));
-        let namenodes = plan.sites.get(self.site).map_or(&[][..], |site| &site.namenodes);
-        if self.watch.look(namenodes, &plan.databases, ctx) {
+        ctx.arm(self.plan.interval, Tag::new(CHECK));
+        if self.next_round(ctx) {
             self.bad = 0;
             if matches!(self.stage, Stage::Paged | Stage::Decides) {
                 ctx.cancel(self.waits);
@@ -304,6 +323,7 @@ impl SiteFailover {
     fn be_at(&mut self, site: usize, ctx: &mut Ctx<'_>) {
         self.site = site.min(self.plan.sites.len().saturating_sub(1)); // a database alone may move
         (self.stage, self.bad) = (Stage::Watching, 0);
+        self.watch.excuse();
         ctx.replace(PLACE, Place(self.site, false), Tag::new(SAVED));
     }
 
@@ -357,7 +377,12 @@ impl Process for SiteFailover {
                     None => self.lead_names(0, ctx),
                 }
                 self.look(ctx);
+                match ctx.starts() {
+                    1 => _ = ctx.arm(BRINGING_UP, Tag::with(ARMS, 1)),
+                    _ => self.watch.arm(),
+                }
             }
+            Input::Timer(Tag { kind: ARMS, arg }) => self.wait_for_service(arg, ctx),
             Input::Timer(Tag { kind: CHECK, .. }) => self.look(ctx),
             Input::Timer(Tag { kind: ANSWERS | DECIDES | STEPS, .. }) => self.go_on(ctx),
             Input::Timer(tag) if WayBack::tag_name(tag).is_some() => {
@@ -377,7 +402,7 @@ impl Process for SiteFailover {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
-            CHECK => "check interval",
+            CHECK | ARMS => "check interval",
             ANSWERS => "the way to work",
             DECIDES => "decision",
             STEPS => "step of the runbook",

@@ -190,7 +190,7 @@ const RETURN: CommandSpec = CommandSpec {
 /// Failover to another site.
 pub const SYSTEM: System = System {
     name: "sites",
-    model_version: 2,
+    model_version: 3,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {

@@ -31,6 +31,8 @@ pub(super) struct Watch {
     expected: [bool; 2],
     /// A database accepted writes in the round before.
     had_primary: bool,
+    /// The site has been seen to serve, or has had time enough.
+    is_armed: bool,
 }
 
 impl Watch {
@@ -43,7 +45,32 @@ impl Watch {
             seen: [false; 2],
             expected: [false; 2],
             had_primary: false,
+            is_armed: false,
         }
+    }
+
+    /// Whether a bad look counts: nobody leaves a site that is still being brought up.
+    pub(super) const fn is_armed(&self) -> bool {
+        self.is_armed
+    }
+
+    /// Bad looks count from now on, whatever it has seen.
+    pub(super) const fn arm(&mut self) {
+        self.is_armed = true;
+    }
+
+    /// The round under way has asked those who were left since, and says nothing.
+    pub(super) const fn excuse(&mut self) {
+        self.expected = [false; 2];
+    }
+
+    fn serves(&self) -> bool {
+        self.seen.iter().zip(self.expected).all(|(seen, expected)| *seen || !expected)
+    }
+
+    fn sees(&mut self, part: usize, serves: bool) {
+        self.seen[part] |= serves;
+        self.is_armed |= self.serves();
     }
 
     /// What the round has shown; then the next one begins.
@@ -53,7 +80,7 @@ impl Watch {
         databases: &[ProcessId],
         ctx: &mut Ctx<'_>,
     ) -> bool {
-        let serves = self.seen == self.expected;
+        let serves = self.serves() || !self.is_armed;
         self.calls.stop(ctx);
         self.sessions.drain(..).for_each(|(conn, _)| ctx.abort(conn));
         self.answered.swap(0, 1);
@@ -90,7 +117,7 @@ impl Watch {
         if self.calls.on_connection(conn, event, ctx) {
             while let Some(done) = self.calls.completed() {
                 if let CallOutcome::Reply(HaResponse::Status(status)) = done.outcome {
-                    self.seen[0] |= status.state == ServiceState::Active;
+                    self.sees(0, status.state == ServiceState::Active);
                 }
             }
             return true;
@@ -103,7 +130,7 @@ impl Watch {
                     ctx.send::<MySql>(conn, Packet::Query(Statement::Status, 1));
                 }
                 Packet::Reply(Reply::Status(status)) => {
-                    self.seen[1] |= status.writable;
+                    self.sees(1, status.writable);
                     self.answered[0].push(server);
                 }
                 Packet::Reply(_)

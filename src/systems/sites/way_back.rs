@@ -63,8 +63,9 @@ impl WayBack {
         (0..self.seen.len()).for_each(|at| self.servers.ask(at, Statement::Status, ctx));
     }
 
-    /// Who copies home follows it; what else is to be done shows in the next looks.
-    fn go_on(&mut self, ctx: &mut Ctx<'_>) {
+    /// Who copies home follows it; what else is to be done shows in the next looks. What others
+    /// said than who has just `answered` may be older than their last order.
+    fn go_on(&mut self, answered: usize, ctx: &mut Ctx<'_>) {
         let home = self.servers.process(self.home);
         let Some(at_home) = self.seen[self.home].clone() else { return };
         // One that stands down was told so before whoever does this had to begin anew.
@@ -88,15 +89,10 @@ impl WayBack {
                     self.stage = Stage::Stops(primary);
                     return self.servers.tell(primary, Statement::StandDown, ctx);
                 }
-                let strays = (0..self.seen.len()).filter(|at| *at != primary);
-                let strays = strays.filter(|at| {
-                    self.seen[*at]
-                        .as_ref()
-                        .is_some_and(|status| status.source != of || !status.hears_source)
-                });
-                for stray in strays.collect::<Vec<_>>() {
+                let strays = |status: &Status| status.source != of || !status.hears_source;
+                if answered != primary && self.seen[answered].as_ref().is_some_and(strays) {
                     let clone = Statement::Clone(self.servers.process(primary));
-                    self.servers.tell(stray, clone, ctx);
+                    self.servers.tell(answered, clone, ctx);
                 }
             }
             Stage::Stops(_) if at_home.writable => self.stage = Stage::Promotes, // by somebody else
@@ -115,6 +111,14 @@ impl WayBack {
                 }
                 self.stage = Stage::AtHome;
             }
+            // Home was away meanwhile, and somebody has let another one write.
+            Stage::Promotes if self.seen.iter().flatten().any(|status| status.writable) => {
+                self.stage = Stage::Copies;
+            }
+            // The order may have been lost with a connection.
+            Stage::Promotes if answered == self.home => {
+                self.servers.tell(self.home, Statement::Promote, ctx);
+            }
             Stage::Promotes => {}
         }
     }
@@ -127,7 +131,7 @@ impl WayBack {
         if self.stage == Stage::AtHome {
             return false;
         }
-        self.go_on(ctx);
+        self.go_on(at, ctx);
         ctx.arm(LOOK_AFTER, Tag::with(LOOK, at as u64));
         self.stage == Stage::AtHome
     }

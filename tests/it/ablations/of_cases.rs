@@ -75,7 +75,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "hms: copies of a Metastore",
         dropped: "events that are gone are no reason to stop",
         file: "src/systems/hms/repl.rs",
-        at: "Some(cursor) if «self.events_live <= at.since(cursor.at)» => {",
+        at: "Some(cursor) if «self.events_live < at.since(cursor.at)» => {",
         instead: "false",
         test: "scenarios/cases/metastore/hive-replication-was-off.toml",
     },

@@ -1269,6 +1269,13 @@ until = "never"
         ..KILLED
     },
     Small {
+        name: "warehouse",
+        roles: "zookeeper = 3\njournalnode = 3\nnamenode = 2\nzkfc = 2\n\
+                database = 1\nmetastore = 1\n",
+        load: DDL,
+        ..KILLED
+    },
+    Small {
         name: "hive-repl",
         horizon: "6m",
         roles: r#"database = [{ count = 1, group = "a" }, { count = 1, group = "b" }]

@@ -443,6 +443,10 @@ fn what_the_daemons_take_is_taken() {
         ("hive.metastore.service.discovery.mode", "zookeeper"),
         ("hive.metastore.client.socket.timeout", "1Hour"),
     ]);
+    let hedging = ("dfs.client.failover.proxy.provider.ns1", "a.RequestHedgingProxyProvider");
+    let hedging = hive_site(&[("hive.metastore.uris", "thrift://hms"), hedging]);
+    let (imported, _) = import_files(&[("hive-site.xml", &hedging)]).unwrap();
+    assert!(imported.toml.contains("\"hadr.metastore.hedges\" = true"), "{}", imported.toml);
     let never = "[mysqld]\nrpl_semi_sync_master_timeout=18446744073709551615\n";
     let (imported, scenario) =
         import_files(&[("hive-site.xml", &site), ("my.cnf", never)]).unwrap();

@@ -29,6 +29,8 @@ pub(super) struct HaCalls {
     last: u64,
     /// A health check that waits for the shared journal's volume, and whether the disks are well.
     probing: Option<(u64, bool)>,
+    /// What the last such look has found.
+    shared_is_full: bool,
 }
 
 const fn exception(of: TransitionRefusal) -> RemoteException {
@@ -97,9 +99,16 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.options.not_active_in_safe_mode && self.is_in_safe_mode()
     }
 
-    /// `NameNodeResourceChecker`: less free space than is reserved.
+    /// `NameNodeResourceChecker`: less free space than is reserved, here or in a shared directory.
     pub(super) fn has_space(&self, disks: bool) -> bool {
-        disks || !self.options.reserves_space
+        disks && !self.ha_calls.shared_is_full || !self.options.reserves_space
+    }
+
+    /// Looks again at a shared directory that was full, and gives whether it was: health checks,
+    /// which do so otherwise, may have ceased.
+    pub(super) fn probe_if_full(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let full = self.journals.shared.as_mut().filter(|_| self.ha_calls.shared_is_full);
+        full.is_some_and(|shared| shared.probe(ctx))
     }
 
     /// `monitorHealth`, after the look at the disks; a mounted directory is looked at, too.
@@ -113,8 +122,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     pub(super) fn on_shared_probed(&mut self, healthy: bool, ctx: &mut Ctx<'_>) {
+        self.ha_calls.shared_is_full = !healthy;
         if let Some((id, disks)) = self.ha_calls.probing.take() {
-            self.health_checked(id, disks && healthy, ctx);
+            self.health_checked(id, disks, ctx);
         }
     }
 

@@ -88,11 +88,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         // 3.4.1 leaves this safe mode by itself, 3.3.6 never does.
         let low = !self.has_space(disks) || (self.low_on_space && self.options.release_3_3);
         let (period, next) = (self.options.resource_period, Tag::with(tags::RESOURCE_PERIOD, term));
-        if low == self.low_on_space {
-            ctx.arm_round(period, next, &[]);
-        } else {
+        if low != self.low_on_space {
             ctx.arm(SimDuration::ZERO, Tag::with(tags::RESOURCES_TURNED, term));
             ctx.arm_quietly(period, next);
+        } else if self.probe_if_full(ctx) {
+            ctx.arm(period, next);
+        } else {
+            ctx.arm_round(period, next, &[]);
         }
     }
 

@@ -143,7 +143,10 @@ impl Filer {
                 };
                 self.answer(conn, xid, result, ctx);
             }
-            NfsOp::Stat => self.answer(conn, xid, NfsResult::Done, ctx),
+            NfsOp::Stat => {
+                let result = if ctx.has_room() { NfsResult::Done } else { NfsResult::Failed };
+                self.answer(conn, xid, result, ctx);
+            }
         }
     }
 

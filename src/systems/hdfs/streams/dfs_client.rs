@@ -56,6 +56,9 @@ pub struct DfsClient {
     open: BTreeMap<u64, Stream>,
     /// Of each file system.
     renewals: [Option<CallId>; 2],
+    /// File systems that are closed after one call, and the last one that was made.
+    brief: BTreeMap<CallId, ProxyId>,
+    last: ProxyId,
     peers: PeerCache,
     /// Files that stay open once they were read; none: each reader opens its own.
     handles: Option<BTreeMap<FilePath, Handle>>,
@@ -71,6 +74,8 @@ impl DfsClient {
             calls: RetryInvocationHandler::new(CALLS),
             open: BTreeMap::new(),
             renewals: [None; 2],
+            brief: BTreeMap::new(),
+            last: SOURCE,
             peers: PeerCache::default(),
             handles: None,
         }
@@ -88,6 +93,12 @@ impl DfsClient {
         DfsClient { source: Some(source), ..self }
     }
 
+    /// The same, which asks all NameNodes at once.
+    #[must_use]
+    pub fn with_hedging(self) -> DfsClient {
+        DfsClient { options: self.options.hedging(), ..self }
+    }
+
     /// The process has started.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.calls.open(FILE_SYSTEM, self.options.proxy(FILE_SYSTEM, ctx));
@@ -100,6 +111,15 @@ impl DfsClient {
     /// Asks the NameNodes for something that needs no DataNode.
     pub fn call(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
         self.calls.invoke(FILE_SYSTEM, request.class(), request, ctx)
+    }
+
+    /// The same by a file system of its own, which has to find the active NameNode first.
+    pub fn call_afresh(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
+        self.last.0 += 1;
+        self.calls.open(self.last, self.options.proxy(self.last, ctx));
+        let call = self.calls.invoke(self.last, request.class(), request, ctx);
+        self.brief.insert(call, self.last);
+        call
     }
 
     /// The same of the source's NameNodes.
@@ -224,6 +244,7 @@ impl DfsClient {
     pub fn ended(&mut self, ctx: &mut Ctx<'_>) -> Option<Ended> {
         while let Some(finished) = self.calls.finished() {
             let (call, result) = (finished.call, finished.result);
+            self.brief.remove(&call).into_iter().for_each(|proxy| self.calls.close(proxy));
             let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: FILE_SYSTEM };
             let is_a_streams = self.open.values_mut().any(|stream| match stream {
                 Stream::Output(stream) => stream.on_called(call, &result, namenodes, ctx),
