@@ -23,6 +23,7 @@ mod places;
 mod statements;
 mod stock;
 mod timeouts;
+mod tried;
 mod voters;
 
 pub use cuts::Goal;

@@ -51,6 +51,7 @@ fn finding(finding: &Finding) -> Value {
             "advice": drill.advice,
         })),
         "proof": finding.proof.as_ref().map(proof),
+        "tried": finding.rule.tried(),
     })
 }
 

@@ -67,6 +67,9 @@ fn paragraph(finding: &Finding, paint: Paint) -> String {
     if let Some(proof) = &finding.proof {
         text.push_str(&row("shown", &shown(finding, proof), Lines::Wrapped));
     }
+    if let Some(outcome) = finding.rule.tried() {
+        text.push_str(&row("tried", &format!("on the real thing: {outcome}."), Lines::Wrapped));
+    }
     text
 }
 
@@ -197,7 +200,7 @@ fn sum(checked: &Checked, paint: Paint) -> String {
     let unshown = checked.findings.iter().filter(|one| one.drill.is_none()).count();
     let hints = [
         checked.findings.iter().any(unproved).then(|| "--prove runs their scenarios".to_string()),
-        (0 < unshown).then(|| format!("{unshown} from upstream's source, without a scenario")),
+        (0 < unshown).then(|| format!("{unshown} without a scenario")),
     ];
     let hints: Vec<String> = hints.into_iter().flatten().collect();
     let hint = match hints.is_empty() {

@@ -154,6 +154,17 @@ const CASES: &[(&str, Case)] = &[
             ],
         ),
     ),
+    (
+        "statements/relay-log-thrown-away",
+        Set(
+            METASTORES,
+            &["config.mysql.rpl_semi_sync_master_enabled=ON", "topology.roles.database-manager=1"],
+        ),
+    ),
+    (
+        "statements/namenode-sought-anew",
+        Set(BASE, &["topology.roles.metastore=2", "topology.roles.database=1"]),
+    ),
     ("statements/old-primary-writes", Set(METASTORES, &[])),
     (
         "statements/name-kept-for-ever",
@@ -319,24 +330,19 @@ line is heard. That Hadoop passes the line over, the run takes from the import.
 
 Three proofs show what a fault does that stands for the line, and do not depend on the line itself:
 `disks/temporary-directory` (a disk is wiped), `stock/edits-beside-images` (it stalls), and
-`names/addresses-move` (old addresses are kept for 30 s, and then for 5).
+`names/addresses-move` (old addresses are kept for 30 s, and then for 5). `timeouts/image-slow` has
+a scenario for the rate of a bootstrap, and none for that of checkpoints.
 
 Rules without a tick have no scenario: a process fails while it reads its files, or the cost depends
 on who answers to a name, or on a program that writes a file. They were
-[tried](findings/unshown_rules.py) on the daemons of Hadoop 3.4.1 and ZooKeeper 3.8.4 themselves:
+[tried](findings/unshown_rules.py) on the daemons of Hadoop 3.4.1 and ZooKeeper 3.8.4 themselves
+(or [their classes](findings/keys_of_releases.py) were searched), and each finding says so:
 
-* `clients/no-proxy-provider`: `UnknownHostException: ns1`; with a provider files are listed.
-* `keys/not-a-number`: a session of `10s` or `3000000000` ends the controller; with `10000` it runs.
-* `names/suffix-of-nobody`: a port for `ns1.nn3` or `ns2.nn2` stays closed; for `ns1.nn2` it opens.
-* `names/one-namenode-two-hosts`: a `BindException`. With `http-bind-host` the NameNode starts, and
-  gets no image while it is active; at its own address it does.
-* `failover/zookeeper-strangers`: of a session of 10 s a silent host takes 5.0 s in a list of two,
-  2.5 s in one of four.
-* `voters/oracle`: where both files say 1, both servers lead after a cut; where one says 0, one.
-* `keys/other-release`: none of its 82 keys [stands in the classes](findings/keys_of_releases.py) of
-  the other release; 74 stand in those of their own, eight only in its default files.
 ",
     );
+    for rule in FAMILIES.iter().flat_map(|family| family.rules) {
+        page.extend(rule.tried().map(|outcome| format!("* `{}`: {outcome}.\n", rule.id)));
+    }
     for family in FAMILIES {
         page.push_str(&format!("\n## {}: {}\n\n", family.name, family.about));
         page.push_str("| rule | | finds | because | shown |\n|---|---|---|---|---|\n");
@@ -376,6 +382,7 @@ fn every_rule_that_can_be_shown_has_a_design_that_shows_it() {
     for family in FAMILIES {
         let own = |id: &str| id.strip_prefix(family.name).is_some_and(|id| id.starts_with('/'));
         assert!(family.rules.iter().all(|rule| own(rule.id)), "{}", family.name);
+        assert!(family.rules.iter().all(|rule| rule.shown != rule.tried().is_some()));
     }
 }
 

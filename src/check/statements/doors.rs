@@ -1,0 +1,171 @@
+//! Doors: how long a dead server keeps its clients.
+//!
+//! Here: rules over balancers, directors and names.
+//! Never here: the servers behind them.
+//! Modelled on: HAProxy's checks and retries; keepalived and IPVS; the JVM's cache of addresses.
+
+use super::{PATIENCE_MAX, SOCKET_TIMEOUT};
+use crate::check::design::Design;
+use crate::check::drill::{Drill, Load, Shows, fault, quoted, seconds};
+use crate::check::finding::{Finding, Rule, Severity};
+use crate::engine::time::SimDuration;
+use crate::scenario::model::Placed;
+
+pub(super) const NO_REDISPATCH: Rule = Rule {
+    id: "statements/no-redispatch",
+    severity: Severity::Warning,
+    title: "a balancer that insists on a dead server",
+    because: "until its checks have failed HAProxy gives clients to a dead server and tries that \
+              one again; with option redispatch the next attempt goes to another",
+    shown: true,
+};
+pub(super) const NAME_KEPT: Rule = Rule {
+    id: "statements/name-kept-for-ever",
+    severity: Severity::Warning,
+    title: "clients never look the Metastore's name up again",
+    because: "with networkaddress.cache.ttl = -1, as with a security manager, a JVM keeps an \
+              address until it ends, however short the record's life is (C11)",
+    shown: true,
+};
+pub(super) const UNCHECKED: Rule = Rule {
+    id: "statements/unchecked-servers",
+    severity: Severity::Warning,
+    title: "a balancer that checks nobody",
+    because: "HAProxy checks a server only if its line says check; else it is never taken for down",
+    shown: true,
+};
+pub(super) const RARE_CHECKS: Rule = Rule {
+    id: "statements/rare-checks",
+    severity: Severity::Warning,
+    title: "a dead Metastore gets clients for a minute",
+    because: "keepalived looks at a real server every delay_loop, by stock 60 s, and LVS retries \
+              nothing: until then clients are led there, and wlc prefers whoever has fewest",
+    shown: true,
+};
+pub(super) const DROPPED: Rule = Rule {
+    id: "statements/dropped-without-a-word",
+    severity: Severity::Warning,
+    title: "clients of a Metastore that was taken out are not told",
+    because: "with net.ipv4.vs.expire_nodest_conn = 0, as by stock, a director drops what they \
+              send; with 1 it resets their connections",
+    shown: true,
+};
+
+/// Longer than that no dead server should get clients.
+const DELAY_LOOP_MAX: SimDuration = SimDuration::from_secs(20);
+/// Whoever looks at all has seen a dead server by then.
+const NOTICED_WITHIN: SimDuration = SimDuration::from_secs(15);
+
+pub(super) fn no_redispatch(design: &Design<'_>) -> Option<Finding> {
+    let proxy = design.of_role("metastore-proxy").next()?;
+    let (redispatch, backups) = (design.reads(proxy, "redispatch"), design.reads(proxy, "backup"));
+    let is_backup = |one: &&Placed| backups.text.split(',').any(|name| name.trim() == one.name);
+    let others = design.of_role("metastore").filter(|one| !is_backup(one)).skip(1).count();
+    (redispatch.text != "yes" && others != 0).then(|| {
+        let injury = "a Metastore's process is killed";
+        let killed = [fault("kill", "busiest-metastore", "10s", "never")];
+        let drill = Drill::new(injury, Load::Tables, &killed, Shows::FailedCalls);
+        let finding = Finding::about(&NO_REDISPATCH, design.written(&redispatch)).says(
+            "When a Metastore dies, clients that the balancer still gives to it fail, although \
+             another one would serve them.",
+            "option redispatch",
+        );
+        finding.shown_by(drill.advice(vec![format!("override.{}.redispatch=yes", proxy.role)]))
+    })
+}
+
+/// The first such balancer; one before Metastores has a drill.
+pub(super) fn unchecked(design: &Design<'_>) -> Option<Finding> {
+    let roles = ["metastore-proxy", "impala-proxy", "database-proxy"];
+    let proxies = roles.iter().flat_map(|role| design.of_role(role));
+    let mut checks = proxies.map(|proxy| (proxy, design.reads(proxy, "check")));
+    let (proxy, checks) = checks.find(|(_, checks)| checks.text == "no")?;
+    let finding = Finding::about(&UNCHECKED, design.written(&checks)).says(
+        "A dead server goes on to get its share of the clients until a person takes it out.",
+        "server NAME HOST:PORT check inter 2s fall 3 rise 2",
+    );
+    if proxy.role != roles[0] {
+        return Some(finding);
+    }
+    let faults = [
+        fault("kill", "busiest-metastore", "10s", "never"),
+        r#"{kind="restart",target="hms-client",at="30s",down="1s",pause="1s"}"#.to_string(),
+    ];
+    let injury = "a Metastore's process is killed, and 20 s later clients connect anew";
+    let drill = Drill::new(injury, Load::Tables, &faults, Shows::Trouble(NOTICED_WITHIN));
+    Some(finding.shown_by(drill.advice(vec![format!("override.{}.check=yes", proxy.role)])))
+}
+
+pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
+    const EXPIRE: &str = "net.ipv4.vs.expire_nodest_conn";
+    let Some(director) = design.of_role("metastore-lvs").next() else { return Vec::new() };
+    let mut metastores = design.of_role("metastore");
+    let (Some(metastore), Some(_)) = (metastores.next(), metastores.next()) else {
+        return Vec::new();
+    };
+    let mut found = Vec::new();
+    let looks = design.reads(director, "delay_loop");
+    if let Some(span) = looks.span.filter(|span| DELAY_LOOP_MAX < *span) {
+        let finding = Finding::about(&RARE_CHECKS, design.written(&looks)).says(
+            format!(
+                "When a Metastore dies, it may get clients for {} s more. They are refused or \
+                 wait, although another one would serve them.",
+                seconds(span)
+            ),
+            "delay_loop 5",
+        );
+        found.push(finding.shown_by(dies_after_a_check(&metastore.name, span)));
+    }
+    let expires = design.reads(director, EXPIRE);
+    if expires.text != "0" {
+        return found;
+    }
+    let finding = Finding::about(&DROPPED, design.written(&expires)).says(
+        "When a Metastore's host is lost, whoever was talking to it waits for its own time-out, \
+         long after keepalived has taken that host out.",
+        format!("sysctl {EXPIRE}=1, on the directors"),
+    );
+    let patience = design.reads(metastore, SOCKET_TIMEOUT).span;
+    if patience.is_none_or(|span| span <= PATIENCE_MAX) {
+        found.push(finding);
+        return found;
+    }
+    let silent = [fault("silence", "busiest-metastore", "10s", "never")];
+    let injury = "a Metastore's host is silent";
+    let drill = Drill::new(injury, Load::Tables, &silent, Shows::Trouble(PATIENCE_MAX));
+    let advice = vec![format!("config.keepalived.{}=1", quoted(EXPIRE))];
+    found.push(finding.shown_by(drill.advice(advice)));
+    found
+}
+
+/// Where in its loop a director is, is chance; but it has just looked when it takes a server back.
+fn dies_after_a_check(metastore: &str, delay_loop: SimDuration) -> Drill {
+    let kill = |when: &str| format!("{{kind=\"kill\",target=\"{metastore}\",{when}}}");
+    let faults = [
+        kill("at=\"10s\",until={note=\"lvs/down\"}"),
+        kill("on={note=\"lvs/up\"},until=\"never\""),
+    ];
+    let injury = "a Metastore dies just after a check";
+    let loops = |count| quoted(&format!("{}ms", delay_loop.times(count).as_millis()));
+    Drill::new(injury, Load::Tables, &faults, Shows::DeadKept(delay_loop))
+        .set(format!("run.warm_up={}", loops(2)))
+        .set(format!("run.stability={}", loops(2)))
+        .set(format!("run.horizon={}", loops(8)))
+        .advice(vec!["config.keepalived.delay_loop=5".to_string()])
+}
+
+pub(super) fn name_kept(design: &Design<'_>) -> Option<Finding> {
+    const CACHE: &str = "networkaddress.cache.ttl";
+    design.of_role("metastore-name").next()?;
+    let reads = design.reads(design.of_role("metastore").next()?, CACHE);
+    let killed = [fault("kill", "busiest-metastore", "10s", "never")];
+    let injury = "the Metastore to which the name leads is killed";
+    let drill = Drill::new(injury, Load::Tables, &killed, Shows::Outage);
+    let advice = vec![format!("config.hive.{CACHE}=30")];
+    let finding = Finding::about(&NAME_KEPT, design.written(&reads)).says(
+        "When the name moves to another Metastore, every client that was there before goes on to \
+         call the old one, until it is restarted.",
+        format!("{CACHE} = 30, in the JVM's java.security"),
+    );
+    (reads.text == "-1").then(|| finding.shown_by(drill.advice(advice)))
+}

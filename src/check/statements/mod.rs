@@ -1,0 +1,238 @@
+//! Statements: what stands between a query or a table and its client, beside HDFS.
+//!
+//! Here: the family; rules over Metastores and their clients, statestoreds and catalogds.
+//! Never here: the nameservice below (`failover`, `clients`).
+//! Modelled on: Hive `RetryingMetaStoreClient`; Impala `statestore.cc`, `catalog-server.cc`.
+
+mod databases;
+mod doors;
+
+use super::Family;
+use super::design::{Design, Origin};
+use super::drill::{Drill, Load, Shows, fault, seconds};
+use super::finding::{Finding, Rule, Severity};
+use crate::engine::time::SimDuration;
+use crate::scenario::Said;
+
+const ONE_METASTORE: Rule = Rule {
+    id: "statements/one-metastore",
+    severity: Severity::Warning,
+    title: "one Metastore, and none to take over",
+    because: "all Metastores before one database serve at once, and a client tries the next one by \
+              itself",
+    shown: true,
+};
+const ONE_DATABASE: Rule = Rule {
+    id: "statements/one-database",
+    severity: Severity::Warning,
+    title: "one database, and none to take over",
+    because: "a Metastore keeps nothing itself: its database is what all of them wait for",
+    shown: true,
+};
+const PATIENT: Rule = Rule {
+    id: "statements/patient-clients",
+    severity: Severity::Warning,
+    title: "clients wait for a silent Metastore for minutes",
+    because: "a client leaves a Metastore that does not answer after \
+              metastore.client.socket.timeout, by stock ten minutes",
+    shown: true,
+};
+const SOUGHT_ANEW: Rule = Rule {
+    id: "statements/namenode-sought-anew",
+    severity: Severity::Note,
+    title: "each new table looks for the active NameNode anew",
+    because: "a Metastore closes its client's file system after every call (TUGIBasedProcessor), \
+              and a new one waits ipc.client.connect.timeout for each silent host that it tries",
+    shown: true,
+};
+const ONE_CATALOGD: Rule = Rule {
+    id: "statements/one-catalogd",
+    severity: Severity::Warning,
+    title: "one catalogd, and none to take over",
+    because: "every statement that changes a table goes through the catalogd; of two, the \
+              statestored makes the other one active after ten missed heartbeats",
+    shown: true,
+};
+const ONE_STATESTORED: Rule = Rule {
+    id: "statements/one-statestored",
+    severity: Severity::Note,
+    title: "one statestored",
+    because: "queries go on without it, but nobody hears of daemons that come or go, and no other \
+              catalogd becomes active",
+    shown: true,
+};
+
+pub(super) const FAMILY: Family = Family {
+    name: "statements",
+    about: "what a query or a table needs beside HDFS",
+    rules: &[
+        &ONE_METASTORE,
+        &ONE_DATABASE,
+        &PATIENT,
+        &databases::ASYNCHRONOUS,
+        &ONE_CATALOGD,
+        &ONE_STATESTORED,
+        &SOUGHT_ANEW,
+        &databases::SOON_ALONE,
+        &databases::RELAY_LOG_LOST,
+        &databases::WRITES_AGAIN,
+        &databases::EVEN_GROUP,
+        &doors::NO_REDISPATCH,
+        &doors::UNCHECKED,
+        &doors::NAME_KEPT,
+        &databases::NO_READ_TIMEOUT,
+        &databases::NO_BACKUP,
+        &doors::RARE_CHECKS,
+        &doors::DROPPED,
+    ],
+    find,
+};
+
+const URIS: [&str; 2] = ["metastore.thrift.uris", "hive.metastore.uris"];
+const DATABASE_URL: &str = "javax.jdo.option.ConnectionURL";
+const SOCKET_TIMEOUT: &str = "metastore.client.socket.timeout";
+/// Longer than that nobody waits who looks at a screen.
+const PATIENCE_MAX: SimDuration = SimDuration::from_secs(120);
+const SOUND_TIMEOUT: &str = "60s";
+/// Who has given up may try the same host next, for as long as its kernel does.
+const CONNECT_TIMEOUT: &str = "metastore.client.connection.timeout";
+const SOUND_CONNECT: &str = "10s";
+/// Who votes, by the name of the option that lists them.
+const GROUPS: [&str; 2] = ["group_replication_group_seeds", "wsrep_cluster_address"];
+
+fn find(design: &Design<'_>) -> Vec<Finding> {
+    let count = |role| design.of_role(role).count();
+    let mut found = Vec::new();
+    // Where an operator's files name none, one stands in.
+    let is_named = |keys| design.origin == Origin::Scenario || design.first_of(keys).is_some();
+    if count("metastore") == 1 && is_named(&URIS) {
+        let injury = "the only Metastore's process is killed";
+        let killed = [fault("kill", "busiest-metastore", "10s", "never")];
+        let drill = Drill::new(injury, Load::Tables, &killed, Shows::Outage);
+        let finding = Finding::about(&ONE_METASTORE, design.first_of(&URIS)).says(
+            "While it is down no table can be made, altered or looked up.",
+            format!("{} = thrift://ONE:9083,thrift://ANOTHER:9083", URIS[1]),
+        );
+        let advice = vec![another(design, "metastore")];
+        found.push(finding.shown_by(drill.advice(advice)));
+    }
+    let is_alone = count("database") == 1 && design.first_of(&GROUPS).is_none();
+    if is_alone && 0 < count("metastore") && is_named(&[DATABASE_URL]) {
+        let killed = [fault("kill", "database", "10s", "never")];
+        let drill = Drill::new("the database is killed", Load::Tables, &killed, Shows::Outage);
+        let beside = design.first_of(&[DATABASE_URL]);
+        let finding = Finding::about(&ONE_DATABASE, beside).says(
+            "While it is down every Metastore fails, however many there are. If its disks are \
+             lost, so is every table's definition since the last backup.",
+            "a replica, and somebody who promotes it: Orchestrator, MHA, a person with a runbook",
+        );
+        found.push(finding.shown_by(drill));
+    }
+    found.extend(patient(design));
+    found.extend(sought_anew(design));
+    let is_other = |url: &Said| !["mysql", "mariadb"].iter().any(|word| url.value.contains(word));
+    if design.origin == Origin::Scenario || !design.all_of(DATABASE_URL).any(is_other) {
+        found.extend(
+            [databases::asynchronous, databases::soon_alone, databases::writes_again]
+                .iter()
+                .filter_map(|of| of(design)),
+        );
+    }
+    found.extend(databases::relay_log_lost(design));
+    found.extend(databases::even_group(design));
+    found.extend(doors::no_redispatch(design));
+    found.extend(doors::unchecked(design));
+    found.extend(doors::directors(design));
+    found.extend(doors::name_kept(design));
+    found.extend(databases::no_read_timeout(design));
+    found.extend(databases::no_backup(design));
+    if count("catalogd") == 1 {
+        let injury = "the only catalogd's process is killed";
+        let killed = [fault("kill", "active-catalogd", "10s", "never")];
+        let drill = Drill::new(injury, Load::Ddl, &killed, Shows::Outage);
+        let finding = Finding::missing(&ONE_CATALOGD, None).says(
+            "While it is down every CREATE, ALTER and INSERT fails; queries go on.",
+            "a second catalogd, and --enable_catalogd_ha on all",
+        );
+        let advice = vec![another(design, "catalogd")];
+        found.push(finding.shown_by(drill.advice(advice)));
+    }
+    if count("statestored") == 1 {
+        found.push(one_statestored(design));
+    }
+    found
+}
+
+fn one_statestored(design: &Design<'_>) -> Finding {
+    let finding = Finding::missing(&ONE_STATESTORED, None).says(
+        "While it is down no Impala daemon that starts serves anybody, and nobody hears of one \
+         that dies.",
+        "a second statestored, and --enable_statestored_ha on all",
+    );
+    let mut faults = vec![fault("kill", "active-statestored", "10s", "never")];
+    faults.extend(design.of_role("impalad").map(|one| fault("kill", &one.name, "70s", "5s")));
+    let injury = "the statestored is killed, and a minute later the Impala daemons are restarted";
+    let drill = Drill::new(injury, Load::Queries, &faults, Shows::Outage);
+    finding.shown_by(drill.advice(vec![another(design, "statestored")]))
+}
+
+/// One more of a role that has one. Whoever runs on a host of the operator's files is not counted
+/// among `roles`.
+fn another(design: &Design<'_>, role: &str) -> String {
+    let count = if design.origin == Origin::Scenario { 2 } else { 1 };
+    format!("topology.roles.{role}={count}")
+}
+
+fn patient(design: &Design<'_>) -> Option<Finding> {
+    let mut metastores = design.of_role("metastore");
+    let reads = design.reads(metastores.next()?, SOCKET_TIMEOUT);
+    let patience = reads.span.filter(|span| PATIENCE_MAX < *span)?;
+    metastores.next()?; // without another one patience is of no use
+    let silent = [fault("silence", "busiest-metastore", "10s", "never")];
+    let injury = "a Metastore's host is silent";
+    let drill = Drill::new(injury, Load::Tables, &silent, Shows::Trouble(PATIENCE_MAX));
+    let waits = match patience {
+        SimDuration::MAX => "without a limit before it".to_string(),
+        _ => format!("for {} s before it", seconds(patience)),
+    };
+    let finding = Finding::about(&PATIENT, design.written(&reads)).says(
+        format!(
+            "When a Metastore's host is lost, whoever was talking to it waits {waits} tries the \
+             other one. Take more than your longest call, and in clients' files only: a Metastore \
+             that reads it gives its own calls up after so long."
+        ),
+        format!(
+            "{} = {SOUND_TIMEOUT}\n{CONNECT_TIMEOUT} = {SOUND_CONNECT}",
+            design.name_of(&reads)
+        ),
+    );
+    let advice = [(SOCKET_TIMEOUT, SOUND_TIMEOUT), (CONNECT_TIMEOUT, SOUND_CONNECT)];
+    let advice = advice.map(|(key, span)| format!("config.hive.{key}={span}")).to_vec();
+    Some(finding.shown_by(drill.advice(advice)))
+}
+
+fn sought_anew(design: &Design<'_>) -> Option<Finding> {
+    const PROVIDER: &str = "dfs.client.failover.proxy.provider";
+    const HEDGES: &str = "hadr.metastore.hedges";
+    /// No failover lasts so long.
+    const FOR_GOOD: SimDuration = SimDuration::from_secs(200);
+    let metastore = design.of_role("metastore").next()?;
+    let first = design.of_role("namenode").next()?;
+    design.of_role("namenode").skip(1).find(|other| other.group == first.group)?;
+    let as_user = design.reads(metastore, "metastore.execute.setugi");
+    let hedges = design.reads(metastore, HEDGES).text == "true"
+        || design.reads(first, PROVIDER).text.ends_with("RequestHedgingProxyProvider");
+    (as_user.text == "true" && !hedges).then(|| {
+        let silent = [fault("silence", &first.name, "10s", "never")];
+        let injury = "a NameNode's host is silent";
+        let drill = Drill::new(injury, Load::Tables, &silent, Shows::Trouble(FOR_GOOD));
+        let finding = Finding::about(&SOUGHT_ANEW, design.written(&as_user)).says(
+            "For as long as a NameNode's host is silent, also after the failover, every table or \
+             partition whose Metastore asks there first waits for a time-out, by stock 20 s.",
+            format!(
+                "{PROVIDER}.NAMESERVICE = RequestHedgingProxyProvider, in the Metastores' own file"
+            ),
+        );
+        finding.shown_by(drill.advice(vec![format!("config.hive.{HEDGES}=true")]))
+    })
+}
