@@ -139,6 +139,7 @@ fn a_controller_of_ones_own_leads_real_namenodes_and_its_planted_bug_is_found() 
 
 /// `server.py` tells a client too early that its write is stored: the search finds when it is not.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_controller_in_python_is_run_and_its_bug_is_found() {
     if std::process::Command::new("python3").arg("--version").output().is_err() {
         return println!("skipped: there is no python3");

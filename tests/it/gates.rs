@@ -40,6 +40,7 @@ fn a_search_that_could_see_nothing_is_inconclusive() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_run_that_a_search_gave_up_is_kept_and_judged_to_its_end() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}[run]\nwarm_up = \"3s\""));
