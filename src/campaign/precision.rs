@@ -16,7 +16,7 @@
 
 use super::compare::Comparison;
 use super::summary::{Quantile, Rto, Share, Summary};
-use super::worse::{Criterion, judge};
+use super::worse::{Criterion, judge, leans_worse};
 use crate::engine::time::SimDuration;
 use crate::runner::record::Record;
 
@@ -37,13 +37,16 @@ pub fn is_reached(summary: &Summary, percent: u64) -> bool {
     }) && resources.all(|resource| resource.grades.iter().all(|share| is_known(share, percent)))
 }
 
-/// Whether no objective is open, and no comparison with the baseline in these measures.
+/// Whether no objective is open, and no comparison with the baseline in these measures. More
+/// losses or split brains that chance still explains leave it open, unless it has failed already.
 pub fn is_decided(comparison: &Comparison, summary: &Summary, criteria: &[Criterion]) -> bool {
+    let gates: Vec<_> = judge(summary, criteria).into_iter().map(|one| one.worse).collect();
     let mut cells = comparison.plan.cells.iter().zip(&comparison.records);
     cells.all(|(cell, records)| {
         let decide = |runs: &[Record]| cell.asked.of_design(runs).1.is_empty();
         records.is_empty() || decide(records) && decide(&records[..records.len() / 2])
-    }) && judge(summary, criteria).iter().all(|one| one.worse.is_some())
+    }) && !gates.contains(&None)
+        && (gates.contains(&Some(true)) || !leans_worse(summary, criteria))
 }
 
 /// Of no runs nothing is asked.

@@ -234,7 +234,7 @@ fn moment(record: &Record, onset: Option<SimTime>, name: &str) -> Seen {
     onset.zip(moment).map_or(Seen::Never, |(onset, moment)| Seen::After(moment.at.since(onset)))
 }
 
-/// `None`: the run does not say; writes that nobody could read back are neither lost nor there.
+/// `None`: the run does not say; writes that nobody made or read back are neither lost nor there.
 fn outcome(scenario: &Scenario, record: &Record, name: &str) -> Option<bool> {
     match name {
         "recovered" => Some(recovered(scenario, record)),
@@ -242,7 +242,8 @@ fn outcome(scenario: &Scenario, record: &Record, name: &str) -> Option<bool> {
         "lost" => {
             let losses = || record.services.iter().filter_map(|service| service.measure.loss);
             let is_lost = losses().any(|loss| 0 < loss.lost_ops);
-            (is_lost || losses().all(|loss| loss.unaudited == 0)).then_some(is_lost)
+            let unaudited = losses().map(|loss| loss.unaudited).max();
+            (is_lost || unaudited == Some(0)).then_some(is_lost)
         }
         _ => name.strip_prefix(EXITED).map(|role| {
             let placed = &scenario.topology.processes;

@@ -60,15 +60,8 @@ pub struct Judgement {
 
 /// Judges every design but the first, which is the baseline, under each disaster.
 pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
-    let Some(baseline) = summary.cells.first().map(|cell| &cell.architecture) else {
-        return Vec::new();
-    };
     let mut judged = Vec::new();
-    for cell in summary.cells.iter().filter(|cell| cell.architecture != *baseline) {
-        let same = |other: &&CellSummary| {
-            other.architecture == *baseline && other.disaster == cell.disaster
-        };
-        let Some(old) = summary.cells.iter().find(same) else { continue };
+    for (old, cell) in beside_baseline(summary) {
         for criterion in criteria {
             for (what, mut worse, mut claim) in compare(*criterion, old, cell) {
                 if let (Some(false), unharmed @ 1..) = (worse, old.unharmed + cell.unharmed) {
@@ -87,6 +80,33 @@ pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
         }
     }
     judged
+}
+
+/// Whether more runs lose writes or split a brain than the baseline's, by chance or not.
+pub fn leans_worse(summary: &Summary, criteria: &[Criterion]) -> bool {
+    let loses = |old: &ServiceSummary, new: &ServiceSummary| {
+        old.name == new.name && is_more(&new.lost, &old.lost)
+    };
+    let splits = |old: &ResourceSummary, new: &ResourceSummary| {
+        let at = |grade| is_more(&reaching(new, grade), &reaching(old, grade));
+        old.resource == new.resource && (1..=3).any(at)
+    };
+    beside_baseline(summary).any(|(old, new)| {
+        let (mut services, mut resources) = (old.services.iter(), old.split_brain.iter());
+        criteria.contains(&Criterion::Rpo)
+            && services.any(|old| new.services.iter().any(|new| loses(old, new)))
+            || criteria.contains(&Criterion::SplitBrain)
+                && resources.any(|old| new.split_brain.iter().any(|new| splits(old, new)))
+    })
+}
+
+/// The baseline's cell and another design's, of one disaster.
+fn beside_baseline(summary: &Summary) -> impl Iterator<Item = (&CellSummary, &CellSummary)> {
+    let is_baseline = |cell: &CellSummary| cell.architecture == summary.cells[0].architecture;
+    summary.cells.iter().filter(move |new| !is_baseline(new)).filter_map(move |new| {
+        let same = |old: &&CellSummary| is_baseline(old) && old.disaster == new.disaster;
+        Some((summary.cells.iter().find(same)?, new))
+    })
 }
 
 /// What it is of, whether it is worse, both values.
@@ -135,13 +155,16 @@ fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Co
 /// Both counts of a grade that more runs reach now.
 fn splits_graver(old: &ResourceSummary, new: &ResourceSummary) -> Option<String> {
     [3_usize, 2].into_iter().find_map(|grade| {
-        let [old, now] = [old, new].map(|one| {
-            rare(one.grades[grade..].iter().map(|share| share.events).sum(), one.grades[0].of)
-        });
+        let [old, now] = [old, new].map(|one| reaching(one, grade));
         let Share { events, of, .. } = now;
         let claim = format!("{events} of {of} runs reach grade {grade}, {} before", old.events);
         is_commoner(&now, &old).then_some(claim)
     })
+}
+
+/// The runs of this grade or a graver one.
+fn reaching(one: &ResourceSummary, grade: usize) -> Share {
+    rare(one.grades[grade..].iter().map(|share| share.events).sum(), one.grades[0].of)
 }
 
 /// Two quantiles differ if their intervals do not meet; nothing is slower than never back.
@@ -150,6 +173,7 @@ fn slower(
     new: &ServiceSummary,
     quantile: fn(&ServiceSummary) -> Option<Quantile<Rto>>,
 ) -> (Option<bool>, String) {
+    let [never_before, never] = [old, new].map(|one| rare(one.censored, one.runs));
     let (Some(old), Some(now)) = (quantile(old), quantile(new)) else {
         return (None, format!("{} runs are too few to say", new.runs));
     };
@@ -157,8 +181,15 @@ fn slower(
         Rto::Lasted(span) => seconds(span),
         Rto::LongerThan(span) => format!("more than {}", seconds(span)),
     };
-    let is_slower = !old.upper.censored() && old.upper < now.lower;
-    (Some(is_slower), format!("{}, {} before", value(now.at), value(old.at)))
+    let claim = format!("{}, {} before", value(now.at), value(old.at));
+    // An interval without an end meets every other, and so vouches for none.
+    if old.upper.censored() && !old.at.censored() && old.at < now.lower {
+        let is_slower = now.lower.censored() && is_commoner(&never, &never_before);
+        let Share { events, of, .. } = never_before;
+        let claim = format!("{claim}, when {events} of {of} runs were not back");
+        return (is_slower.then_some(true), claim);
+    }
+    (Some(!old.upper.censored() && old.upper < now.lower), claim)
 }
 
 fn seconds(span: SimDuration) -> String {
@@ -201,7 +232,11 @@ fn loses_more(old: &ServiceSummary, new: &ServiceSummary) -> (Option<bool>, Stri
 /// Whether more runs have it than chance explains: Fisher's exact test, at 5 % for both sides.
 fn is_commoner(one: &Share, than: &Share) -> bool {
     let count = |share: &Share| Count { seen: share.events, of: share.of };
-    than.events * one.of < one.events * than.of && fisher(count(one), count(than)) < 0.05
+    is_more(one, than) && fisher(count(one), count(than)) < 0.05
+}
+
+const fn is_more(one: &Share, than: &Share) -> bool {
+    than.events * one.of < one.events * than.of
 }
 
 /// Whether so many runs can vouch for anything: the intervals of all and of none do not meet.
@@ -286,5 +321,38 @@ mod tests {
         let old = cells.remove(1).services.remove(0);
         let new = ServiceSummary { rpo_censored: 40, lost: rare(0, 0), ..old.clone() };
         assert_eq!([&old, &new].map(|one| loses_more(&old, one).0), [Some(false), None]);
+    }
+
+    #[test]
+    fn a_baseline_that_once_was_not_back_does_not_excuse_everything() {
+        let lasting = |seconds: u64, never: usize| {
+            let mut comparison = sample::comparison(60);
+            let span = SimDuration::from_secs(seconds);
+            for (nth, record) in comparison.records[1].iter_mut().enumerate() {
+                let rto = if nth < never { Rto::LongerThan(span) } else { Rto::Lasted(span) };
+                record.services[0].measure.rto = rto;
+            }
+            summarize(&comparison).cells.remove(1).services.remove(0)
+        };
+        let worse = |(seconds, never)| {
+            slower(&lasting(7, 1), &lasting(seconds, never), |one| one.rto.p95).0
+        };
+        assert_eq!([(7, 1), (300, 0), (7, 60)].map(worse), [Some(false), None, Some(true)]);
+    }
+
+    #[test]
+    fn one_loss_more_is_not_worse_but_a_reason_to_look_on() {
+        let mut summary = summarize(&sample::comparison(40));
+        summary.cells.truncate(1);
+        summary.cells[0].services[0].lost = rare(0, 40);
+        let mut new = CellSummary { architecture: "new".into(), ..summary.cells[0].clone() };
+        summary.cells.push(new.clone());
+        assert!(!leans_worse(&summary, &[Criterion::Rpo, Criterion::SplitBrain]));
+        new.services[0].lost = rare(1, 40);
+        summary.cells[1] = new;
+        assert_eq!(judge(&summary, &[Criterion::Rpo])[0].worse, Some(false));
+        let leans =
+            [Criterion::Rpo, Criterion::SplitBrain].map(|one| leans_worse(&summary, &[one]));
+        assert_eq!(leans, [true, false]);
     }
 }

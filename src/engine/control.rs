@@ -79,7 +79,9 @@ impl World {
                 |waiting: &Parked| matches!(waiting.delivery, Delivery::Input(Input::Timer(_)));
             let (timers, others): (Vec<_>, Vec<_>) = parked.into_iter().partition(is_timer);
             state.parked = timers.into_iter().chain(others).collect();
-            self.core.turn(process, Life::Resumed);
+            if self.core.is_running(process) {
+                self.core.turn(process, Life::Resumed);
+            }
             self.core.unpark(process);
         }
     }
@@ -117,7 +119,8 @@ impl World {
     fn turn_all(&mut self, host: HostId, life: Life) {
         for process in self.processes_on(host) {
             self.core.refresh_waits(process);
-            if self.is_alive(process) {
+            // Who is stopped by a signal stays so, whatever its host does.
+            if self.is_alive(process) && !self.core.processes[process.index()].stopped {
                 self.core.turn(process, life);
             }
         }

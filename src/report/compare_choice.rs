@@ -198,7 +198,9 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
     }
     let cheapest = decision.advice.iter().any(|advice| advice.why == Why::Cheapest);
     if !decision.no_objectives && !cheapest && 1 < decision.runs {
-        let other = if split.is_empty() { "" } else { "other " };
+        let mut choices = decision.choices.iter();
+        let is_any_narrow = choices.any(|one| one.bill.line_carries_percent.is_some());
+        let other = if split.is_empty() && !is_any_narrow { "" } else { "other " };
         let none = &format!("no {other}design is seen to keep every objective in each disaster");
         page.push_str(&format!("  {}\n", paint.with(Ink::Bad, none)));
     }

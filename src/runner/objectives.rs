@@ -133,8 +133,6 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
     let unaudited = |one: &ServiceRecord| {
         is_about(objective, one) && one.measure.loss.is_some_and(|loss| 0 < loss.unaudited)
     };
-    let mut services = records.iter().flat_map(|record| &record.services);
-    let may_be_more = services.any(|one| is_lower_bound(objective, first, one));
     match bound.holds(value) {
         _ if of == Of::Design && !is_sure => Held::Unseen("too few runs"),
         false => Held::No { value, at: record.ended_at },
@@ -144,7 +142,7 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
         true if of == Of::Design && records.iter().any(Record::went_unharmed) => {
             Held::Unseen("in some runs no fault struck, or one came too late")
         }
-        true if of == Of::Design && bound.high.is_some() && may_be_more => {
+        true if bound.high.is_some() && may_be_more(objective, first, &runs, of) => {
             Held::Unseen("in a longer run it would be more")
         }
         true => Held::Yes,
@@ -155,13 +153,35 @@ fn is_about(objective: &Objective, service: &ServiceRecord) -> bool {
     objective.service.as_ref().is_none_or(|name| *name == service.name)
 }
 
+/// Whether the bound might be missed if the runs whose values are lower bounds had gone on.
+fn may_be_more(
+    objective: &Objective,
+    first: &str,
+    runs: &[(Option<u64>, &Record)],
+    of: Of,
+) -> bool {
+    let is_whole =
+        |run: &Record| !run.services.iter().any(|one| is_lower_bound(objective, first, one));
+    let Statistic::Quantile(thousandths) = objective.statistic else {
+        return !runs.iter().all(|(_, run)| is_whole(run));
+    };
+    let whole = runs.iter().filter(|(_, run)| is_whole(run));
+    let mut at_most: Vec<Option<u64>> = whole.map(|(value, _)| *value).collect();
+    at_most.resize(runs.len(), None);
+    let level = Level::thousandths(thousandths);
+    !objective.bound.holds(at_most[level.rank(runs.len())])
+        || of == Of::Design && !is_quantile_sure(&at_most, level, objective.bound)
+}
+
 /// Whether a value says only how long its run was: not back, or all that was ever written is gone.
 fn is_lower_bound(objective: &Objective, first: &str, one: &ServiceRecord) -> bool {
     if objective.measure == Measure::Rpo {
         return is_about(objective, one) && one.measure.loss.is_some_and(|loss| loss.rpo_at_least);
     }
-    matches!(objective.measure, Measure::Unavailable | Measure::AckGap)
-        && one.name == objective.service.as_deref().unwrap_or(first)
+    matches!(
+        objective.measure,
+        Measure::Unavailable | Measure::AckGap | Measure::Failed | Measure::Unknown
+    ) && one.name == objective.service.as_deref().unwrap_or(first)
         && one.measure.rto.censored()
 }
 
@@ -349,6 +369,15 @@ mod tests {
         };
         let mut run = with_rto(Rto::LongerThan(SimDuration::from_secs(80)));
         assert_eq!(under(Measure::Unavailable, &run), (0, 1));
+        assert_eq!(under(Measure::Failed, &run), (0, 1));
+        let alone = asked(objective(Measure::Unavailable, Statistic::Each, u64::MAX)).of_run(&run);
+        assert_eq!(alone.1.len(), 1);
+        let median = |never: usize| {
+            let mut runs = vec![run.clone(); never];
+            runs.resize(100, with_rto(Rto::Lasted(SimDuration::from_secs(1))));
+            judge(objective(Measure::Unavailable, Statistic::Quantile(500), u64::MAX), &runs)
+        };
+        assert_eq!([10, 45, 60].map(median), [(0, 0), (0, 1), (0, 1)]);
         assert_eq!(under(Measure::Rpo, &run), (0, 0));
         run.services[1].measure.loss.as_mut().expect("it writes").rpo_at_least = true;
         assert_eq!(under(Measure::Rpo, &run), (0, 1));

@@ -51,7 +51,9 @@ fn a_client_that_is_stopped_is_no_outage_whatever_becomes_of_it() {
         format!("[[fault]]\nkind = \"{kind}\"\ntarget = \"client1\"\n{when}\n")
     };
     let stop = fault("stop", "at = \"5s\"\nfor = \"10s\"");
-    for then in [String::new(), fault("kill", "at = \"10s\"\nuntil = \"never\"")] {
+    let freeze = |lasts: &str| fault("freeze", &format!("at = \"6s\"\nfor = \"{lasts}\""));
+    let kill = fault("kill", "at = \"10s\"\nuntil = \"never\"");
+    for then in [String::new(), kill, freeze("10ms"), freeze("20s")] {
         let file = folder.file("a.toml", &format!("{busy}{stop}{then}"));
         let json = outcome(&["run", &file, "--format", "json"]).0;
         let run: serde_json::Value = serde_json::from_str(&json).expect("it is JSON");

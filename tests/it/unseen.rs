@@ -25,6 +25,7 @@ fn a_drill_is_not_confirmed_by_what_was_not_seen() {
     for (line, set, status, says) in [
         (r#"{"outcomes": {"recovered": true}}"#, late, 3, "in 6 of them no fault struck"),
         (r#"{"outcomes": {"lost": false}}"#, dead, 3, "0 of 0 runs"),
+        (r#"{"outcomes": {"lost": false}}"#, "workload.0.service=hdfs-meta-read", 3, "0 of 0 runs"),
         (r#"{"clients_s": {"hdfs-meta-write": ["never"]}}"#, dead, 0, "agrees"),
         (r#"{"clients_s": {"hdfs-meta-write": [55]}}"#, dead, 1, "never"),
         (r#"{"outage_s": "never"}"#, "workload=[]", 2, "no [[workload]]"),

@@ -7,6 +7,8 @@
 
 use statrs::distribution::{Discrete, Hypergeometric};
 
+use crate::engine::floats;
+
 /// How often an outcome was seen, in so many runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Count {
@@ -23,9 +25,11 @@ const TIE: f64 = 1e-9;
 pub fn fisher(one: Count, other: Count) -> f64 {
     let (runs, seen) = (one.of + other.of, one.seen + other.seen);
     let Ok(chance) = Hypergeometric::new(runs, seen, one.of) else { return 1.0 };
-    let here = chance.pmf(one.seen);
+    // `pmf` divides binomial coefficients, which are infinite from 1,030 runs on.
+    let of = |seen| floats::exp(chance.ln_pmf(seen));
+    let here = of(one.seen);
     let possible = seen.saturating_sub(other.of)..=seen.min(one.of);
-    let sum: f64 = possible.map(|k| chance.pmf(k)).filter(|p| *p <= here * (1.0 + TIE)).sum();
+    let sum: f64 = possible.map(of).filter(|p| *p <= here * (1.0 + TIE)).sum();
     sum.min(1.0)
 }
 
@@ -50,5 +54,12 @@ mod tests {
         assert!((p((0, 7), (0, 1_000)) - 1.0).abs() < 1e-12);
         assert!((p((7, 7), (1_000, 1_000)) - 1.0).abs() < 1e-9);
         assert!((p((0, 0), (3, 10)) - 1.0).abs() < 1e-12);
+    }
+
+    /// Summed in whole numbers.
+    #[test]
+    fn thousands_of_runs_do_not_overflow() {
+        assert!((p((55, 515), (52, 515)) - 0.838_258).abs() < 1e-6);
+        assert!((p((130, 2_000), (100, 2_000)) - 0.048_666).abs() < 1e-6);
     }
 }

@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 
 use super::{Screened, Source};
 use crate::campaign::layout::{Layout, Place};
-use crate::campaign::screen::{Effect, Way};
+use crate::campaign::screen::{Effect, Ranking, Way};
 use crate::campaign::severity::{Standing, standings};
 use crate::campaign::summary::{CellSummary, Rpo, Step, Summary};
 use crate::campaign::sweep::Axis;
@@ -74,7 +74,8 @@ fn screened(design: &Screened) -> Value {
     };
     let rankings = design.rankings.iter().map(|ranking| {
         let knobs: Vec<Value> = ranking.knobs.iter().filter_map(knob).take(KNOBS_MAX).collect();
-        json!({ "measure": ranking.measure, "service": ranking.service, "knobs": knobs })
+        let Ranking { measure, service, open, .. } = ranking;
+        json!({ "measure": measure, "service": service, "knobs": knobs, "open": open })
     });
     json!({
         "architecture": design.architecture,

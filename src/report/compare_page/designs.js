@@ -105,7 +105,7 @@ function costs(design) {
 }
 
 /** The settings that move one measure of a service most, as bars. */
-function ranking({ measure, service, knobs }) {
+function ranking({ measure, service, knobs, open }) {
   const row = ({ name, range, s, way }) =>
     make('tr', [
       make('th', [make('code', name), ' ', make('small', range.join(' … '))]),
@@ -113,7 +113,8 @@ function ranking({ measure, service, knobs }) {
       make('td', make('i', '', 'effect', { style: `width: ${(100 * s) / knobs[0].s}%` })),
       make('td', say('way.' + way), 'faint'),
     ]);
-  const title = make('caption', `${named('service.', service)} · ${measure}`);
+  const doubt = open ? [' ', make('small', say('screen-open', { open }), 'bad')] : '';
+  const title = make('caption', [`${named('service.', service)} · ${measure}`, doubt]);
   return make('table', [title, knobs.filter(one => one.s).map(row)], 'knobs');
 }
 
@@ -126,7 +127,8 @@ function screening(design) {
   if (!cell || done?.trajectories === 0) return ''; // it sets nothing that could be turned
   const line = cell.command.replace('hadr run', 'hadr sweep').replace(' --under', '');
   const [disaster, runs] = [named('disaster.', cell.disaster), done?.trajectories];
-  const shown = one => one.knobs[0]?.s && (!state.service || one.service === state.service);
+  const shown = one =>
+    (one.knobs[0]?.s || one.open) && (!state.service || one.service === state.service);
   const seed = data.summary.seed;
   return [
     make('h3', say('screen')),
