@@ -38,8 +38,8 @@ const HOURS_A_YEAR: u64 = 8_766;
 /// Nobody sells a wider line, and no sum overflows.
 const MBIT_S_MAX: u64 = 100_000_000;
 
-/// Mbit/s of the lines that the design names between these sites' regions, the widest first.
-fn named_lines(design: &Scenario, sites: &[usize]) -> Vec<u64> {
+/// Mbit/s of the lines that the design names between these sites' regions.
+fn named_lines<'a>(design: &'a Scenario, sites: &[usize]) -> BTreeMap<[&'a str; 2], u64> {
     let topology = &design.topology;
     let mut lines: BTreeMap<[&str; 2], u64> = BTreeMap::new();
     let pairs = sites.iter().flat_map(|one| sites.iter().map(move |two| (*one, *two)));
@@ -51,9 +51,6 @@ fn named_lines(design: &Scenario, sites: &[usize]) -> Vec<u64> {
             *widest = wire.bandwidth_bytes_s.div_ceil(125_000).min(MBIT_S_MAX).max(*widest);
         }
     }
-    let mut lines = Vec::from_iter(lines.into_values());
-    lines.sort_unstable();
-    lines.reverse();
     lines
 }
 
@@ -104,8 +101,17 @@ pub fn bill(design: &Scenario, prices: &Prices) -> Bill {
     regions.dedup();
     // Where the design names no line: all that a day writes, within a third of it.
     let needed = u64::from(data.written_tb_a_day) * 8_000_000 * 3 / 86_400;
-    let each = named_lines(design, &holding).into_iter().chain(std::iter::repeat(needed));
-    let mbit_s: u64 = each.take(regions.len().saturating_sub(1)).sum();
+    let mut long_lines = named_lines(design, &holding);
+    // Any region of a cluster may go, so that each two have a line.
+    for sites in clusters.values() {
+        let own = BTreeSet::from_iter(sites.iter().map(|site| &*topology.sites[*site].region));
+        let pairs = own.iter().flat_map(|one| own.iter().map(move |two| [*one, *two]));
+        for pair in pairs.filter(|[one, two]| one < two) {
+            long_lines.entry(pair).or_insert(needed);
+        }
+    }
+    let unlinked = regions.len().saturating_sub(1 + long_lines.len()) as u64;
+    let mbit_s = long_lines.values().sum::<u64>() + unlinked * needed;
     let lines = data_centres.saturating_sub(regions.len() as u64) * u64::from(place.metro_line)
         + mbit_s * u64::from(place.gbit_s) / 1_000;
 

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::bill::Bill;
-use super::compare::Comparison;
+use super::compare::{Cell, Comparison};
 use super::lead::{Lead, give_or_take};
 use super::year::{Split, Year, split_brains, years};
 use crate::engine::time::SimDuration;
@@ -49,7 +49,7 @@ pub enum Why {
     Best,
     /// The cheapest that keeps every objective.
     Cheapest,
-    /// The smallest step from the baseline to something better.
+    /// The smallest step from the baseline to something that is better, and not by chance.
     SmallestStep,
 }
 
@@ -248,11 +248,7 @@ pub fn decide(
     let no_objectives = cells().all(|(cell, _)| cell.asked.objectives.is_empty());
     let keeps_all = |choice: &&Choice| {
         let mut own = cells().filter(|(cell, _)| cell.architecture == choice.architecture);
-        own.all(|(cell, records)| {
-            let (missed, open) = cell.asked.of_design(records);
-            let was_asked = !cell.asked.objectives.is_empty();
-            records.is_empty() || was_asked && missed.is_empty() && open.is_empty()
-        })
+        own.all(|(cell, records)| records.is_empty() || keeps(comparison, cell, records, baseline))
     };
     let today = choices.iter().find(|choice| Some(choice.architecture.as_str()) == baseline);
     let step = |choice: &&Choice| {
@@ -261,7 +257,23 @@ pub fn decide(
         let more = places(choice.bill).abs_diff(places(today));
         (more, choice.bill.servers.abs_diff(today.servers), choice.missed())
     };
-    let better = |choice: &&Choice| today.is_some_and(|today| choice.missed() < today.missed());
+    let weighed = BTreeSet::from_iter(
+        years.iter().filter(|year| everywhere(&year)).map(|year| year.service.as_str()),
+    );
+    let weighed = Vec::from_iter(weighed);
+    let lead = |choice: &Choice, next: &Choice| Lead {
+        over: next.architecture.clone(),
+        by: next.missed().1.saturating_sub(choice.missed().1),
+        give_or_take: give_or_take(
+            comparison,
+            [&choice.architecture, &next.architecture],
+            &weighed,
+        ),
+    };
+    let better = |choice: &&Choice| {
+        let is_sure = |today: &Choice| today.is_open || !lead(choice, today).may_be_chance();
+        today.is_some_and(|today| choice.missed() < today.missed() && is_sure(today))
+    };
     let sound = || choices.iter().filter(|choice| choice.split.is_none());
     let found = [
         (Why::Best, sound().min_by_key(|one| (one.missed(), one.bill.a_year))),
@@ -291,13 +303,7 @@ pub fn decide(
         let stays_away = stays_away.collect();
         let rivals = || sound().filter(|other| why == Why::Best && !other.is_open);
         let unless = rivals().flat_map(|other| choice.unless(other)).min_by_key(|one| one.tenths);
-        let weighed = of(&architecture).into_iter().filter(|year| everywhere(&year));
-        let weighed: Vec<&str> = weighed.map(|year| year.service.as_str()).collect();
-        let leads = rivals().filter(|other| *other != choice).map(|next| Lead {
-            over: next.architecture.clone(),
-            by: next.missed().1.saturating_sub(choice.missed().1),
-            give_or_take: give_or_take(comparison, [&architecture, &next.architecture], &weighed),
-        });
+        let leads = rivals().filter(|other| *other != choice).map(|next| lead(choice, next));
         let lead = leads.min_by_key(|lead| (!lead.may_be_chance(), lead.by));
         let (spared, unrated) = not_weighed(comparison, &architecture);
         Some(Advice { why, architecture, mostly, look, stays_away, spared, unrated, unless, lead })
@@ -315,6 +321,22 @@ pub fn decide(
         no_objectives,
         runs,
     })
+}
+
+/// Whether a cell's runs keep what was asked of it. Nothing is set over a baseline: without
+/// objectives of its own it has those of the others.
+fn keeps(comparison: &Comparison, cell: &Cell, records: &[Record], baseline: Option<&str>) -> bool {
+    let borrows = baseline == Some(&cell.architecture) && cell.asked.objectives.is_empty();
+    let counts = |other: &&Cell| {
+        let is_meant = borrows || other.architecture == cell.architecture;
+        is_meant && other.disaster == cell.disaster && !other.asked.objectives.is_empty()
+    };
+    let mut asked = comparison.plan.cells.iter().filter(counts).peekable();
+    asked.peek().is_some()
+        && asked.all(|other| {
+            let (missed, open) = other.asked.of_design(records);
+            missed.is_empty() && open.is_empty()
+        })
 }
 
 /// Whether no run was injured as planned, and nobody noticed what did strike.
@@ -443,8 +465,11 @@ mod tests {
             let offers = ["tutorial-sshfence", "qjm-stock"]
                 .map(|architecture| Offer { architecture, bill: Bill::default() });
             let commands = vec![String::new(); comparison.plan.cells.len()];
-            let found = decide(&comparison, &commands, (&offers, None), "EUR").expect("years");
+            let today = Some("tutorial-sshfence");
+            let found = decide(&comparison, &commands, (&offers, today), "EUR").expect("years");
+            let steps = found.advice.iter().any(|advice| advice.why == Why::SmallestStep);
             let lead = found.advice.into_iter().next()?.lead.expect("there are two");
+            assert_eq!(steps, !lead.may_be_chance(), "nobody takes a step for chance");
             Some((lead.by.as_millis(), lead.may_be_chance()))
         };
         assert_eq!([1, 4, 100].map(lead), [None, Some((2_000, true)), Some((2_000, false))]);

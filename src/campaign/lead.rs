@@ -10,9 +10,8 @@
 #![expect(clippy::float_arithmetic, reason = "measure: means of spans")]
 
 use super::compare::Comparison;
-use super::year::{a_year, float, span};
+use super::year::{a_year, doubt_of_sum, float};
 use crate::engine::time::SimDuration;
-use crate::measure::mean::Mean;
 use crate::runner::record::Record;
 
 /// By how much less users miss in a year.
@@ -47,19 +46,13 @@ pub(super) fn give_or_take(
         });
         each.sum::<f64>()
     };
-    // What each seed adds to the difference, beyond the mean. Cells may have ended early.
-    let mut beyond: Vec<f64> = Vec::new();
-    for (cell, records) in comparison.plan.cells.iter().zip(&comparison.records) {
-        let side = designs.iter().position(|design| *design == cell.architecture);
-        let Some((side, every)) = side.zip(cell.every) else { continue };
-        let each: Vec<f64> = records.iter().map(missed).collect();
-        let mean = Mean::of(&each).value;
-        let weight = [1.0, -1.0][side] * a_year(every) / float(each.len() as u64);
-        beyond.resize(beyond.len().max(each.len()), 0.0);
-        beyond.iter_mut().zip(each).for_each(|(sum, one)| *sum += weight * (one - mean));
-    }
-    let seeds = beyond.len() as u64;
-    (1 < seeds).then(|| span(float(seeds) * Mean::of(&beyond).give_or_take))
+    let cells = comparison.plan.cells.iter().zip(&comparison.records);
+    let terms = cells.filter_map(|(cell, records)| {
+        let side = designs.iter().position(|design| *design == cell.architecture)?;
+        let each = records.iter().map(|record| (record.seed, missed(record))).collect();
+        Some(([1.0, -1.0][side] * a_year(cell.every?), each))
+    });
+    doubt_of_sum(terms)
 }
 
 #[cfg(test)]

@@ -78,7 +78,7 @@ pub struct Ranking {
     pub service: String,
     /// All of them.
     pub knobs: Vec<(Axis, Effect)>,
-    /// Runs that ended before the measure was known.
+    /// Runs that ended before the measure was known, or say nothing of their disaster.
     pub open: usize,
 }
 
@@ -87,12 +87,16 @@ pub fn rankings(knobs: &[Axis], walked: &[Vec<Record>]) -> Vec<Ranking> {
     type Measure = (&'static str, fn(&ServiceMeasure) -> Option<Rto>);
     const MEASURES: [Measure; 2] = [
         ("RTO", |of| Some(of.rto)),
-        ("RPO", |of| of.loss.map_or(Some(SimDuration::ZERO), |loss| loss.rpo).map(Rto::Lasted)),
+        ("RPO", |of| match of.loss {
+            Some(loss) if loss.rpo_at_least => loss.rpo.map(Rto::LongerThan),
+            Some(loss) => loss.rpo.map(Rto::Lasted),
+            None => Some(Rto::Lasted(SimDuration::ZERO)),
+        }),
     ];
     let rank = |service: &String, (measure, of): Measure| {
         let span = |record: &Record| {
             let found = record.services.iter().find(|one| one.name == *service);
-            found.and_then(|one| of(&one.measure))
+            found.filter(|_| !record.went_unharmed()).and_then(|one| of(&one.measure))
         };
         let open = walked.iter().flatten().filter(|run| span(run).is_none_or(Rto::censored));
         let steps = |(nth, runs): (u64, &Vec<Record>)| {

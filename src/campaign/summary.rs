@@ -86,7 +86,7 @@ pub struct CellSummary {
     pub broken: BTreeMap<&'static str, (u64, u64)>,
     /// Runs in which too little was seen.
     pub inconclusive: u64,
-    /// Runs in which no fault struck, though one was to, or one came too late to show.
+    /// Runs in which no fault struck, though one was to, or too early or late to tell.
     pub unharmed: u64,
     /// Objectives that are missed.
     pub missed: Vec<Violation>,

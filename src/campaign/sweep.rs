@@ -34,6 +34,16 @@ impl Axis {
         Ok(Axis { path: path.to_string(), values })
     }
 
+    /// Several knobs as one, whose values are their [`points`]: `5s · 3`.
+    pub fn joint(axes: &[Axis]) -> Axis {
+        let value = |point: Vec<usize>| {
+            let chosen = axes.iter().zip(point).map(|(axis, at)| axis.values[at].as_str());
+            chosen.collect::<Vec<_>>().join(" · ")
+        };
+        let path = axes.iter().map(Axis::name).collect::<Vec<_>>().join(" · ");
+        Axis { path, values: points(axes).into_iter().flatten().map(value).collect() }
+    }
+
     /// The last word of its path.
     pub fn name(&self) -> &str {
         let words = self.path.strip_prefix("config.").and_then(|rest| rest.split_once('.'));

@@ -31,7 +31,7 @@ pub struct Experiment {
     pub measured: usize,
     /// Simulated runs.
     pub simulated: usize,
-    /// Those of them in which no fault struck, or one came too late: they confirm nothing.
+    /// Those of them in which no fault struck, or too early or late: they confirm nothing.
     pub unharmed: usize,
     /// The outage, each client's, then the moments in the order in which they are simulated.
     pub spans: Vec<SpanRow>,

@@ -66,7 +66,7 @@ pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
             for (what, mut worse, mut claim) in compare(*criterion, old, cell) {
                 if let (Some(false), unharmed @ 1..) = (worse, old.unharmed + cell.unharmed) {
                     (worse, claim) =
-                        (None, format!("in {unharmed} runs no fault struck, or one came too late"));
+                        (None, format!("in {unharmed} runs no fault struck, or too early or late"));
                 }
                 judged.push(Judgement {
                     criterion: *criterion,

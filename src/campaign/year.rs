@@ -10,6 +10,8 @@
 //! Modelled on: alternating renewal processes.
 #![expect(clippy::float_arithmetic, reason = "measure: means of spans")]
 
+use std::collections::BTreeMap;
+
 use super::bad_year::bad_year;
 use super::compare::{Cell, Comparison};
 use crate::engine::time::SimDuration;
@@ -84,6 +86,25 @@ pub(super) fn a_year(every: SimDuration) -> f64 {
     float(YEAR.as_nanos()) / float(every.as_nanos().max(1))
 }
 
+/// Half of the 95 % interval of a sum of means; of each its factor, and its values with their
+/// seeds. Cells share their seeds, so what is independent is a seed with all its runs. None: there
+/// is only one.
+pub(super) fn doubt_of_sum(
+    terms: impl IntoIterator<Item = (f64, Vec<(u64, f64)>)>,
+) -> Option<SimDuration> {
+    // What each seed adds to the sum, beyond the mean. Cells may have ended early.
+    let mut beyond: BTreeMap<u64, f64> = BTreeMap::new();
+    for (factor, each) in terms {
+        let mean = Mean::of(&Vec::from_iter(each.iter().map(|(_, value)| *value))).value;
+        let weight = factor / float(each.len() as u64);
+        for (seed, value) in each {
+            *beyond.entry(seed).or_default() += weight * (value - mean);
+        }
+    }
+    let (seeds, beyond) = (beyond.len() as u64, Vec::from_iter(beyond.into_values()));
+    (1 < seeds).then(|| span(float(seeds) * Mean::of(&beyond).give_or_take))
+}
+
 /// In order of designs, then services; empty if no disaster says how often it strikes.
 pub fn years(comparison: &Comparison) -> Vec<Year> {
     let cells: Vec<(&Cell, &Vec<Record>)> =
@@ -103,19 +124,21 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
     known.sort_by_key(|(architecture, _)| order(architecture));
 
     let year = |(architecture, service): (&str, &str)| {
-        let (mut away, mut squares, mut parts) = (0.0, 0.0, Vec::new());
+        let (mut away, mut terms, mut parts) = (0.0, Vec::new(), Vec::new());
         let (mut lost, mut lost_at_least, mut unaudited) = (0.0, false, false);
         let (mut most, mut strikes) = ((0.0, ""), Vec::new());
         for (cell, records, every) in struck().filter(|of| of.0.architecture == architecture) {
-            let runs = records.iter().flat_map(|record| &record.services);
-            let runs: Vec<_> = runs.filter(|one| one.name == service).collect();
+            let runs = records.iter().filter_map(|record| {
+                Some((record.seed, record.services.iter().find(|one| one.name == service)?))
+            });
+            let (seeds, runs): (Vec<_>, Vec<_>) = runs.unzip();
             let spans: Vec<_> = runs.iter().map(|one| one.measure.unavailable).collect();
             let each: Vec<f64> = spans.iter().map(|span| float(span.as_nanos())).collect();
             strikes.push((every, spans));
-            let Mean { value: mean, give_or_take } = Mean::of(&each);
+            let mean = Mean::of(&each).value;
             let rate = a_year(every);
             away += rate * mean;
-            squares += rate * rate * give_or_take * give_or_take;
+            terms.push((rate, seeds.into_iter().zip(each).collect()));
             if most.0 < rate * mean {
                 most = (rate * mean, &cell.disaster);
             }
@@ -132,7 +155,7 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             architecture: architecture.to_string(),
             service: service.to_string(),
             away: span(away),
-            give_or_take: span(squares.sqrt()),
+            give_or_take: doubt_of_sum(terms).unwrap_or_default(),
             away_in_a_bad_year: bad_year(&strikes, YEAR),
             at_least: parts.iter().any(|(_, _, stays_away)| *stays_away),
             mostly: most.1.to_string(),
@@ -225,5 +248,19 @@ mod tests {
             assert!(year.available_ppm().abs_diff(exact) < 100, "{year:?}, exactly {exact}");
             assert_eq!(year.give_or_take, SimDuration::ZERO);
         }
+    }
+
+    #[test]
+    fn disasters_that_share_their_seeds_add_their_doubts() {
+        let mut comparison = sample::comparison(4);
+        for (cell, records) in comparison.plan.cells.iter_mut().zip(&mut comparison.records) {
+            cell.every = (cell.architecture == "qjm-stock").then_some(YEAR);
+            for (record, s) in records.iter_mut().zip([5, 5, 5, 9]) {
+                record.services[0].measure.unavailable = SimDuration::from_secs(s);
+            }
+        }
+        // Two disasters: years of 10, 10, 10 and 18 s; 3.182 times 4 s by the root of 4.
+        let doubt = years(&comparison)[0].give_or_take;
+        assert!(doubt.as_millis().abs_diff(6_364) <= 1, "{doubt:?}");
     }
 }

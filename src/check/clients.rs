@@ -15,8 +15,9 @@ use crate::scenario::Said;
 use crate::scenario::import::host_and_port;
 
 const PROVIDER: &str = "dfs.client.failover.proxy.provider";
-const CONFIGURED: &str =
-    "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider";
+/// Of Hadoop's own proxy providers.
+pub(super) const PACKAGE: &str = "org.apache.hadoop.hdfs.server.namenode.ha";
+const CONFIGURED: &str = "ConfiguredFailoverProxyProvider";
 const ATTEMPTS: &str = "dfs.client.failover.max.attempts";
 const DEFAULT_FS: &str = "fs.defaultFS";
 /// What a host in it comes to in a scenario.
@@ -69,8 +70,16 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     // A provider without a suffix is nobody's.
     let key = service.suffixed(PROVIDER);
-    if design.all_of(PROVIDER).any(|said| said.key == key) {
-        return None;
+    if let Some(said) = design.all_of(PROVIDER).find(|said| said.key == key) {
+        let class = match said.value.as_str() {
+            class if class.contains(['.', '$']) => return None,
+            class if class.ends_with("Provider") => format!("{PACKAGE}.{class}"),
+            _ => format!("{PACKAGE}.{CONFIGURED}"),
+        };
+        let consequence =
+            "Without its package no class is found: every client with this file fails.";
+        let finding = Finding::about(&NO_PROVIDER, Some(said));
+        return Some(finding.says(consequence, format!("{key} = {class}")));
     }
     let name = service.name.unwrap_or_default();
     let services = nameservices(design);
@@ -94,7 +103,7 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
     let consequence = format!(
         "{why}: every client of {name} with this file fails with UnknownHostException: {name}."
     );
-    Some(finding.says(consequence, format!("{key} = {CONFIGURED}")))
+    Some(finding.says(consequence, format!("{key} = {PACKAGE}.{CONFIGURED}")))
 }
 
 fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Finding> {

@@ -134,7 +134,7 @@ fn snapshots_lost(design: &Design<'_>) -> Option<Drill> {
 }
 
 fn below_tmp(path: &str) -> bool {
-    let path = path.trim().trim_start_matches("file://");
+    let path = path.trim().trim_start_matches("file://").trim_start_matches("file:");
     path == "/tmp" || path.starts_with("/tmp/")
 }
 
@@ -191,7 +191,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let alone = service.namenodes.len() == 1;
         found.extend(finding.map(|one| if alone { one } else { one.shown_by(drill) }));
     }
-    if let Some(said) = written("dataDir") {
+    if let Some(said) = written("dataDir").or_else(|| written("dataLogDir")) {
         let lost = [fault("disk-wipe", "zookeeper", "10s", "20s")];
         let injury = "all ZooKeeper servers reboot and find /tmp empty";
         let drill = Drill::new(injury, Load::Ensemble, &lost, Shows::Forgotten);

@@ -12,7 +12,7 @@ use super::drill::{Drill, Load, Shows, fault, hadoop};
 use super::finding::{Finding, Rule, Severity};
 use super::{fencing, places, voters};
 use crate::scenario::Said;
-use crate::scenario::import::host_and_port;
+use crate::scenario::import::{host_and_port, same_host};
 
 const AUTOMATIC: &str = "dfs.ha.automatic-failover.enabled";
 const QUORUM: &str = "ha.zookeeper.quorum";
@@ -230,14 +230,6 @@ fn strangers(design: &Design<'_>) -> Option<Finding> {
         ),
         format!("{} = the hosts of zoo.cfg: {}", quorum.name, hosts.join(",")),
     ))
-}
-
-/// `zk1` and `zk1.corp.example` are one host.
-pub(super) fn same_host(one: &str, other: &str) -> bool {
-    let short = |name: &str, long: &str| {
-        long.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
-    };
-    short(one, other) || short(other, one)
 }
 
 fn waits_for_safe_mode(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {

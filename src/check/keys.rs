@@ -118,6 +118,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
                     }));
                 }
             }
+        } else if said.family.is_some_and(|family| !["hadoop", "zookeeper"].contains(&family)) {
+            continue;
         } else if let Some(bare) = name.strip_prefix("zookeeper.") {
             // The name of the system property: `QuorumPeerConfig` puts that word before each line.
             found.extend(zookeeper.contains_key(bare).then(|| misspelt(said, bare)));

@@ -10,12 +10,12 @@ use std::net::IpAddr;
 use super::Family;
 use super::design::{Design, Origin};
 use super::drill::{Drill, FAULTS, Load, Shows, fault};
-use super::failover::{same_host, works};
+use super::failover::works;
 use super::finding::{Finding, Rule, Severity};
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 use crate::scenario::complaint::nearest;
-use crate::scenario::import::host_and_port;
+use crate::scenario::import::{host_and_port, same_host};
 
 const NOBODY: Rule = Rule {
     id: "names/suffix-of-nobody",
@@ -51,6 +51,8 @@ pub(super) const FAMILY: Family = Family {
 };
 
 const RPC: &str = "dfs.namenode.rpc-address";
+/// A key of its own, although it looks like the one above with a suffix.
+const AUXILIARY: &str = "dfs.namenode.rpc-address.auxiliary-ports";
 const NAMENODES: &str = "dfs.ha.namenodes";
 const PROVIDER: &str = "dfs.client.failover.proxy.provider";
 
@@ -91,7 +93,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         .any(|said| services.iter().any(|service| said.name == format!("{PROVIDER}.{service}")));
     let mut found: Vec<Finding> = moves.into_iter().collect();
     for key in SUFFIXED.iter().filter(|key| provided || **key != PROVIDER) {
-        for said in design.all_of(key) {
+        for said in design.all_of(key).filter(|said| said.name != AUXILIARY) {
             let Some(suffix) = said.name.strip_prefix(key).and_then(|rest| rest.strip_prefix('.'))
             else {
                 continue;

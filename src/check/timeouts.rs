@@ -400,7 +400,7 @@ impl View<'_> {
 
     fn image(&self, key: &str) -> Option<Finding> {
         let reads = self.design.reads(self.service.namenodes[0], key);
-        let rate: u64 = reads.text.parse().ok()?;
+        let rate = reads.bytes()?;
         if reads.stock || !(1..BANDWIDTH_LEAST).contains(&rate) {
             return None;
         }

@@ -9,7 +9,7 @@ use std::sync::atomic::AtomicBool;
 
 use clap::{Args, ValueEnum};
 
-use super::common::{OutputStyle, SetArgs, print, quoted};
+use super::common::{OutputStyle, SetArgs, complain, print, quoted};
 use super::files::Disk;
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome, lines};
@@ -219,6 +219,9 @@ pub(super) fn lost_by_import(
 
 pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
     let subject = Subject::of(args, &registry)?;
+    // Findings rest on what was assumed of the files.
+    let notes = subject.imported.iter().flat_map(|(_, imported)| &imported.notes);
+    notes.filter(|_| !args.style.quiet).for_each(|note| complain(&format!("note: {note}")));
     let mut checked = subject.check()?;
     if args.prove {
         subject.prove(&mut checked, registry)?;

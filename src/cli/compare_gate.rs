@@ -57,7 +57,7 @@ pub(super) fn judge(
     if is_any(None) {
         return Err(Failure::Status(3));
     }
-    if was_stopped() && !all.is_empty() && !is_missed {
+    if was_stopped() && !is_missed {
         complain(STOPPED);
         return Err(Failure::Status(3));
     }

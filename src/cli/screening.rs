@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::Failure;
-use super::common::read_scenario;
+use super::common::{is_of_disaster, read_scenario};
 use super::compare::{CompareArgs, Design, Grid};
 use super::files::Disk;
 use crate::campaign::pool::Pool;
@@ -21,10 +21,11 @@ use crate::scenario::model::{Disaster, Settings, Written};
 use crate::scenario::{Document, Scenario, Vocabulary, load};
 use crate::systems::Registry;
 
-/// Every number that the files set, at the levels of that part of its range in which the design can
-/// be built: not with more replicas than servers, say. `turned` is the design with more set.
+/// Every number that a design's file or `sets` set, at the levels of that part of its range in
+/// which the design can be built: not with more replicas than servers, say. `turned` is the design
+/// with more set.
 pub(super) fn knobs(
-    files: &[String],
+    (file, sets): (&str, &[String]),
     turned: &dyn Fn(&[String]) -> Result<Scenario, Failure>,
     (registry, words): (&Registry, &Vocabulary),
 ) -> Result<Vec<Axis>, Failure> {
@@ -34,33 +35,32 @@ pub(super) fn knobs(
         turned(&[set]).is_ok_and(|design| open(design).is_ok())
     };
     let mut knobs: Vec<Axis> = Vec::new();
-    for file in files {
-        let loaded = load(file, &[], &Disk, words);
-        let loaded = loaded.map_err(|wrong| Failure::BadInput(wrong.to_string()))?;
-        // What is set for a role or process overrules a value of all, so that it is turned there.
-        let Settings { families, overrides, .. } = match loaded.document {
-            Document::Scenario(design) => design.settings,
-            Document::Disaster(_) => Settings::default(),
-        };
-        for said in loaded.said {
-            let keys = registry.sections().flat_map(|one| one.keys.iter().map(move |k| (one, k)));
-            let mut known = keys.filter(|(_, key)| key.name() == said.key);
-            let Some((section, key)) = known.next() else { continue };
-            let (low, high) = key.sweep_text();
-            let Ok(values) = between(&low, &high) else { continue };
-            // The last section of a family overrules the others, wherever the value was written.
-            let last = registry.sections().filter(|one| one.family == section.family).last();
-            let is_here = |written: &Written| written.keys.get(&said.key) == Some(&said.value);
-            let own = overrides.iter().filter(|(_, written)| is_here(written));
-            let mut places: Vec<String> = own.map(|(who, _)| format!("override.{who}")).collect();
-            if places.is_empty() || families.values().any(is_here) {
-                places.push(format!("config.{}", last.unwrap_or(section).name));
-            }
-            for path in places.iter().map(|place| format!("{place}.{}", key.name())) {
-                if knobs.iter().all(|other| other.path != path) {
-                    let can = values.iter().filter(|value| can_be(format!("{path}={value}")));
-                    knobs.extend(at_levels(path.clone(), &can.collect::<Vec<_>>()));
-                }
+    let sets = Vec::from_iter(sets.iter().filter(|set| !is_of_disaster(set)).cloned());
+    let loaded = load(file, &sets, &Disk, words);
+    let loaded = loaded.map_err(|wrong| Failure::BadInput(wrong.to_string()))?;
+    // What is set for a role or process overrules a value of all, so that it is turned there.
+    let Settings { families, overrides, .. } = match loaded.document {
+        Document::Scenario(design) => design.settings,
+        Document::Disaster(_) => Settings::default(),
+    };
+    for said in loaded.said {
+        let keys = registry.sections().flat_map(|one| one.keys.iter().map(move |k| (one, k)));
+        let mut known = keys.filter(|(_, key)| key.name() == said.key);
+        let Some((section, key)) = known.next() else { continue };
+        let (low, high) = key.sweep_text();
+        let Ok(values) = between(&low, &high) else { continue };
+        // The last section of a family overrules the others, wherever the value was written.
+        let last = registry.sections().filter(|one| one.family == section.family).last();
+        let is_here = |written: &Written| written.keys.get(&said.key) == Some(&said.value);
+        let own = overrides.iter().filter(|(_, written)| is_here(written));
+        let mut places: Vec<String> = own.map(|(who, _)| format!("override.{who}")).collect();
+        if places.is_empty() || families.values().any(is_here) {
+            places.push(format!("config.{}", last.unwrap_or(section).name));
+        }
+        for path in places.iter().map(|place| format!("{place}.{}", key.name())) {
+            if knobs.iter().all(|other| other.path != path) {
+                let can = values.iter().filter(|value| can_be(format!("{path}={value}")));
+                knobs.extend(at_levels(path.clone(), &can.collect::<Vec<_>>()));
             }
         }
     }
@@ -112,7 +112,7 @@ fn of_design(
         let struck = disaster.map(|disaster| design.under(disaster, &words));
         struck.unwrap_or(Ok(design)).map_err(Failure::BadInput)
     };
-    let knobs = knobs(std::slice::from_ref(&design.file), &turned, (registry, &words))?;
+    let knobs = knobs((&design.file, &design.set.sets), &turned, (registry, &words))?;
     let mut runs = Vec::new();
     for nth in 0..args.screen.filter(|_| !knobs.is_empty()).unwrap_or_default() {
         for step in trajectory(knobs.len(), nth) {

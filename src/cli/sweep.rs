@@ -29,8 +29,9 @@ use crate::systems::Registry;
 /// Turn one knob or two through their values, or find out which knobs matter
 ///
 /// `--over config.hdfs.hadr.distcp.interval=300..7200` gives a table and a curve; a second `--over`
-/// gives a map. `--screen` turns every number that stands below `config` in the design through its
-/// range, by Morris' method, and ranks them by what they do to RTO and RPO.
+/// gives a map, and further ones more of its rows. `--screen` turns every number that stands below
+/// `config` in the design through its range, by Morris' method, and ranks them by what they do to
+/// RTO and RPO.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct SweepArgs {
@@ -135,10 +136,8 @@ impl SweepArgs {
         (root, runs): (u64, u64),
         words: &Vocabulary,
     ) -> Plan {
-        let is_disaster = |file: &&String| {
-            matches!(read(file, &SetArgs::default(), words), Ok(Document::Disaster(_)))
-        };
-        let disaster = self.files.iter().find(is_disaster).map_or("as it is", |file| {
+        let disaster = self.files.iter().find(|file| is_disaster(file, words));
+        let disaster = disaster.map_or("as it is", |file| {
             let stem = file.rsplit('/').next().unwrap_or(file);
             stem.strip_suffix(".toml").unwrap_or(stem)
         });
@@ -170,12 +169,11 @@ impl SweepArgs {
     fn turn(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
         let points = points(&self.over).map_err(Failure::BadInput)?;
         let mut scenarios = Vec::new();
-        for point in &points {
-            let chosen = || self.over.iter().zip(point);
+        for (point, name) in points.iter().zip(Axis::joint(&self.over).values) {
+            let chosen = self.over.iter().zip(point);
             let sets: Vec<String> =
-                chosen().map(|(axis, at)| format!("{}={}", axis.path, axis.values[*at])).collect();
-            let name = chosen().map(|(axis, at)| axis.values[*at].as_str()).collect::<Vec<_>>();
-            scenarios.push((name.join(" · "), self.scenario(&sets, words)?));
+                chosen.map(|(axis, at)| format!("{}={}", axis.path, axis.values[*at])).collect();
+            scenarios.push((name, self.scenario(&sets, words)?));
         }
         let campaign =
             self.campaign(scenarios.iter().map(|(_, one)| input(one)).collect(), registry);
@@ -229,12 +227,15 @@ impl SweepArgs {
 
     fn rank(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
         let turned = |sets: &[String]| self.scenario(sets, words);
-        let knobs = screening::knobs(&self.files, &turned, (registry, words))?;
+        let design = turned(&[])?;
+        let file = self.files.iter().find(|file| !is_disaster(file, words));
+        let file = file.expect("a design was read");
+        let knobs = screening::knobs((file, &self.set.sets), &turned, (registry, words))?;
         if knobs.is_empty() {
             let message = "the design sets no number below `config` that could be turned";
             return Err(Failure::BadInput(message.to_string()));
         }
-        let campaign = self.campaign(vec![input(&self.scenario(&[], words)?)], registry);
+        let campaign = self.campaign(vec![input(&design)], registry);
         let walked =
             self.parts.resume(&campaign, |kept: &_| self.walk(&knobs, kept, registry, words))?;
         let Some(walked) = walked else { return Ok(()) };
@@ -247,11 +248,15 @@ impl SweepArgs {
             return Err(Failure::Status(3));
         }
         if walked.iter().flatten().any(Record::went_unharmed) {
-            complain("inconclusive: in some runs no fault struck, or one came too late");
+            complain("inconclusive: in some runs no fault struck, or too early or late");
             return Err(Failure::Status(3));
         }
         Ok(())
     }
+}
+
+fn is_disaster(file: &str, words: &Vocabulary) -> bool {
+    matches!(read(file, &SetArgs::default(), words), Ok(Document::Disaster(_)))
 }
 
 pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {

@@ -100,7 +100,7 @@ pub fn markdown(table: &[Experiment], plots: &str) -> String {
 fn unharmed(experiment: &Experiment) -> String {
     match experiment.unharmed {
         0 => String::new(),
-        runs => format!("; in {runs} of them no fault struck, or one came too late"),
+        runs => format!("; in {runs} of them no fault struck, or too early or late"),
     }
 }
 

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use super::objectives::Asked;
 use super::paths::Paths;
 use super::record::{
-    CUT_SHORT, CensusRow, ExitRecord, FailoverRecord, FaultRecord, Phase, Record, ResourceRecord,
-    ServiceRecord, TOO_LATE, TimelineLine, Weight,
+    CUT_SHORT, CensusRow, ExitRecord, FailoverRecord, FaultRecord, NOT_YET_UP, Phase, Record,
+    ResourceRecord, ServiceRecord, TOO_LATE, TimelineLine, Weight,
 };
 use super::session::Session;
 use super::trace::Trace;
@@ -133,8 +133,7 @@ impl Session {
         for (at, (service, measure)) in all.filter(|(_, (_, measure))| 0 < measure.requests()) {
             let onset = measure.worst.map(|worst| measure.outages[worst].onset);
             if onset.is_some() && onset < first_fault && !self.measures.was_warm(at) {
-                let what = format!("{service} was not up before the fault: lengthen run.warm_up");
-                gaps.push(Gap::Unseen { what });
+                gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
             }
             if let Some(loss) = measure.loss.as_ref().filter(|loss| loss.unaudited != 0) {
                 let (service, unaudited) = (service.clone(), loss.unaudited);

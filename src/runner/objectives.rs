@@ -140,7 +140,7 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
             Held::Unseen("not all writes could be read back")
         }
         true if of == Of::Design && records.iter().any(Record::went_unharmed) => {
-            Held::Unseen("in some runs no fault struck, or one came too late")
+            Held::Unseen("in some runs no fault struck, or too early or late")
         }
         true if bound.high.is_some() && may_be_more(objective, first, &runs, of) => {
             Held::Unseen("in a longer run it would be more")

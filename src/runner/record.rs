@@ -65,19 +65,22 @@ pub struct Record {
 
 /// What is not seen of a run whose horizon follows a fault by less than `stability`.
 pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
+/// What is said of a service whose worst outage is its start, behind its name.
+pub(super) const NOT_YET_UP: &str = "was not up before the fault: lengthen run.warm_up";
 /// Why a fault has not struck that was due behind the horizon.
 pub(super) const TOO_LATE: &str = "it came after the run's end";
 
 impl Record {
-    /// Whether it was to be injured and was not, or ended before a fault could show: it says
-    /// nothing of its disaster. Commands and supervisors may have been there to bring it up.
+    /// Whether it was to be injured and was not, or before it was up, or ended before a fault could
+    /// show: it says nothing of its disaster. Commands and supervisors may have been there to bring
+    /// it up.
     pub fn went_unharmed(&self) -> bool {
-        let is_late = |gap: &Gap| match gap {
-            Gap::Unseen { what } => what == CUT_SHORT,
+        let is_untimely = |gap: &Gap| match gap {
+            Gap::Unseen { what } => what == CUT_SHORT || what.ends_with(NOT_YET_UP),
             Gap::FaultNeverStruck { why, .. } => why == TOO_LATE,
             Gap::CheckerGaveUp { .. } | Gap::AuditIncomplete { .. } => false,
         };
-        if self.gaps.iter().any(is_late) {
+        if self.gaps.iter().any(is_untimely) {
             return true;
         }
         let injures = |fault: &&FaultRecord| !["admin", "supervise"].contains(&fault.kind.as_str());

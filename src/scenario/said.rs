@@ -11,6 +11,7 @@ use super::settings::find;
 use super::source::SET;
 use super::tree::{Node, Table};
 use super::vocabulary::Vocabulary;
+use crate::engine::config::parse_bytes;
 use crate::engine::config::{Zero, parse_span};
 use crate::engine::time::SimDuration;
 
@@ -35,6 +36,8 @@ pub struct Said {
     /// Its newest name, a suffix kept: what models read. Of a process that a scenario places: its
     /// role.
     pub key: String,
+    /// Whose file it stands in: `zookeeper`, `mysql`; none: in a scenario.
+    pub family: Option<&'static str>,
     /// As read, variables replaced.
     pub value: String,
     /// Where the name stands.
@@ -63,7 +66,7 @@ pub(super) fn said_in(root: &Node, sources: &Sources, words: &Vocabulary) -> Vec
     let mut said = Vec::new();
     let mut say = |name: &str, key: String, value: String, place: Place| {
         let at = sources.spot(place, name.chars().count());
-        said.push(Said { name: name.to_string(), key, value, at, counts: true });
+        said.push(Said { name: name.to_string(), key, family: None, value, at, counts: true });
     };
     let tables = |name: &str| root.get(name).and_then(Node::table).into_iter().flatten();
     for (section, entry) in tables("config").chain(tables("override")) {
@@ -105,6 +108,13 @@ pub struct Reads {
     pub stock: bool,
     /// The value, if the key is a span; `SimDuration::MAX` for a 0 that is no limit.
     pub span: Option<SimDuration>,
+}
+
+impl Reads {
+    /// The value, if it is a size: `1048576`, `1m`.
+    pub fn bytes(&self) -> Option<u64> {
+        parse_bytes(&self.text).ok()
+    }
 }
 
 impl Scenario {

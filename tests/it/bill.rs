@@ -80,6 +80,19 @@ fn a_line_between_regions_costs_what_the_design_names() {
 }
 
 #[test]
+fn a_cluster_over_three_regions_pays_for_three_lines() {
+    let prices = Prices::read(PRICES).expect("ours");
+    let cost = |regions: [&str; 3]| {
+        let mut design = design(3, "");
+        let sites = design.topology.sites.iter_mut().zip(regions);
+        sites.for_each(|(site, region)| site.region = region.to_string());
+        bill(&design, &prices).a_year
+    };
+    // Two long lines more, and the one across the city less.
+    assert_eq!(cost(["a", "c", "d"]) + 60_000, cost(["a", "a", "c"]) + 2 * 2_777 * 20);
+}
+
+#[test]
 fn a_design_with_two_replicas_needs_two_thirds_of_the_storage() {
     let prices = Prices::read(PRICES).expect("ours");
     let two = bill(&design(1, "[config.hdfs]\ndfs.replication = 2"), &prices);

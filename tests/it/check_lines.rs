@@ -34,6 +34,8 @@ const SOUND: &[&str] = &[
     "dfs.namenode.name.dir = /data/nn",
     "dfs.namenode.edits.dir = /edits",
     "zoo.dataDir = /data/zk",
+    "zoo.initLimit = 10",
+    "zoo.syncLimit = 5",
     "zoo.server.1 = z1:2888:3888",
     "zoo.server.2 = z2:2888:3888",
     "zoo.server.3 = z3:2888:3888",
@@ -92,6 +94,20 @@ fn findings(changes: &[&str], words: &Vocabulary) -> Vec<Finding> {
 
 /// Changes, the rule that speaks of them, what it says, and (after a `!`) what it does not say.
 const FOUND: &[(&[&str], &str, &[&str])] = &[
+    // One danger, spelt otherwise.
+    (&["zoo.dataLogDir = /tmp/log"], "disks/temporary-directory", &["dataLogDir = /var/lib"]),
+    (&["dfs.namenode.name.dir = file:/tmp/nn"], "disks/temporary-directory", &["A NameNode"]),
+    (&["dfs.image.transfer.bandwidthPerSec = 1m"], "timeouts/image-slow", &["171 minutes"]),
+    (
+        &["dfs.client.failover.proxy.provider.ns1 = RequestHedgingProxyProvider"],
+        "clients/no-proxy-provider",
+        &["= org.apache.hadoop.hdfs.server.namenode.ha.RequestHedgingProxyProvider"],
+    ),
+    (
+        &["dfs.client.failover.proxy.provider.ns1 = "],
+        "clients/no-proxy-provider",
+        &["ha.Configured"],
+    ),
     // Advice that may be followed.
     (&[], "stock/clients-wait", &["ipc.client.rpc-timeout.ms = 60000, on clients only"]),
     (
@@ -270,6 +286,7 @@ const SPARED: &[(&[&str], &str)] = &[
         "stock/clients-wait",
     ),
     (&["zoo.zookeeper.forceSync = no"], "disks/zookeeper-without-sync"),
+    (&["dfs.namenode.rpc-address.auxiliary-ports = 9000,9001"], "names/suffix-of-nobody"),
     (&["zoo.zookeeper.snapshot.trust.empty = true"], "disks/zookeeper-trusts-empty"),
     (&["ipc.client.rpc-timeout.ms = 90000"], "timeouts/rpc-before-journal"),
     (&["zoo.server.1 = 0.0.0.0:2888:3888"], "failover/zookeeper-strangers"),

@@ -32,6 +32,19 @@ fn one_run_gives_no_advice() {
 }
 
 #[test]
+fn the_baseline_may_be_the_cheapest_that_keeps_what_is_asked_of_the_others() {
+    let folder = Folder::new();
+    let old = folder.file("old.toml", SMALL);
+    let dearer = SMALL.replace("namenode = 1", "namenode = 1\nzookeeper = 3");
+    let new = folder.file("new.toml", &dearer);
+    let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
+    let asked = "objectives=[\"rto < 1m\"]";
+    let (text, _) =
+        compared(&folder, &["--baseline", &old, &new, &kill, "--set", asked, "--runs", "3"]);
+    assert!(text.contains("baseline: the cheapest that keeps"), "{text}");
+}
+
+#[test]
 fn who_is_watched_for_longer_is_no_worse_and_no_better() {
     let folder = Folder::new();
     let old = folder.file("old.toml", SMALL);

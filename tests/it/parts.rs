@@ -51,6 +51,7 @@ fn a_sweep_and_a_screening() {
 #[test]
 fn a_screening_turns_a_key_where_it_is_overridden() {
     const KEY: &str = "hadr.namenode.jvm-start";
+    const WARM: &str = "run.warm_up=30s";
     let folder = Folder::new();
     let (own, out) = (format!("override.nn1.{KEY}"), folder.path("out").display().to_string());
     // What is set for all is a knob too, even with the same value; here it is overruled.
@@ -58,7 +59,7 @@ fn a_screening_turns_a_key_where_it_is_overridden() {
     for (of_all, others) in [("", &[][..]), (&of_all, &[["0.0", KEY, "0..20000"]])] {
         let design = folder.file("design.toml", &format!("{of_all}\n{own} = 2000\n{SMALL}{KILL}"));
         let (ranked, why, status) =
-            outcome(&["sweep", &design, "--screen", "--runs", "3", "--out", &out]);
+            outcome(&["sweep", &design, "--screen", "--runs", "3", "--set", WARM, "--out", &out]);
         assert_eq!(status, 0, "{why}");
         let knobs = ranked.lines().filter(|line| line.contains(KEY));
         let knobs: Vec<Vec<_>> = knobs.map(|line| line.split_whitespace().collect()).collect();

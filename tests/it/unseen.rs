@@ -72,3 +72,48 @@ fn a_sweep_names_its_disaster_whichever_file_stands_first() {
         outcome(&["sweep", &kill, &design, "--runs", "1", "--over", over, "--out", &out]);
     assert!(text.contains("hdfs-meta-write under kill"), "{text}");
 }
+
+#[test]
+fn a_fault_before_the_design_is_up_tells_nothing() {
+    let folder = Folder::new();
+    let design = format!("config.hdfs.hadr.namenode.jvm-start = 2000\n{SMALL}{KILL}");
+    let (design, out) = (folder.file("design.toml", &design), folder.path("out"));
+    let out = out.display().to_string();
+    let sweep = |more: &[&str]| {
+        let words = ["sweep", &design, "--runs", "2", "--set", "fault.0.at=1s", "--out", &out];
+        outcome(&[&words, more].concat())
+    };
+    let (text, _, status) = sweep(&["--over", "run.warm_up=0s,20s"]);
+    assert!(
+        status == 3 && text.contains("  0s: in 2 runs no fault struck, or too early"),
+        "{text}"
+    );
+    assert!(!text.contains("20s: in"), "{text}");
+    let (text, _, status) = sweep(&["--screen", "--set", "run.warm_up=0s"]);
+    assert!(status == 3 && text.contains("no knob moved it"), "{text}");
+}
+
+#[test]
+fn of_three_knobs_two_go_down_the_map() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{SMALL}{KILL}"));
+    let out = folder.path("out");
+    let mut words = vec!["sweep", &design, "--runs", "7", "--out", out.to_str().expect("a name")];
+    let knobs = ["fault.0.for=2s,20s", "fault.0.at=5s,6s", "workload.0.clients=1,2"];
+    words.extend(knobs.iter().flat_map(|knob| ["--over", *knob]));
+    outcome(&words);
+    let map = folder.read("out/rto-hdfs-meta-write.svg");
+    for label in ["down: fault.0.for · fault.0.at", "2s · 5s", "20s · 6s"] {
+        assert!(map.contains(label), "{label}: {map}");
+    }
+}
+
+#[test]
+fn screening_turns_what_is_set_over_a_design_too() {
+    let folder = Folder::new();
+    let (design, kill) = (folder.file("design.toml", SMALL), folder.file("kill.toml", KILL));
+    let (set, out) = ("config.hdfs.hadr.namenode.jvm-start=2000", folder.path("out"));
+    let words = ["sweep", &kill, &design, "--screen", "--runs", "2", "--set", set, "--out"];
+    let (text, ..) = outcome(&[&words[..], &[out.to_str().expect("a name")]].concat());
+    assert!(text.contains("  hadr.namenode.jvm-start"), "{text}");
+}

@@ -8,6 +8,7 @@ mod databases;
 mod doors;
 
 use super::Family;
+use super::clients::PACKAGE;
 use super::design::{Design, Origin};
 use super::drill::{Drill, Load, Shows, fault, seconds};
 use super::finding::{Finding, Rule, Severity};
@@ -230,7 +231,9 @@ fn sought_anew(design: &Design<'_>) -> Option<Finding> {
             "For as long as a NameNode's host is silent, also after the failover, every table or \
              partition whose Metastore asks there first waits for a time-out, by stock 20 s.",
             format!(
-                "{PROVIDER}.NAMESERVICE = RequestHedgingProxyProvider, in the Metastores' own file"
+                "{PROVIDER}.{} = {PACKAGE}.RequestHedgingProxyProvider, in the Metastores' \
+                 own file",
+                first.group.as_deref().unwrap_or("NAMESERVICE")
             ),
         );
         finding.shown_by(drill.advice(vec![format!("config.hive.{HEDGES}=true")]))

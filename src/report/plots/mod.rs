@@ -39,7 +39,7 @@ pub fn plots(summary: &Summary) -> Vec<Plot> {
 /// What is drawn of a service.
 type Draws = fn(&ServiceSummary) -> sweep::Point;
 
-/// Of a sweep over one knob or two: the RTO of each service, with its file's stem.
+/// Of a sweep: RTO and RPO of each service, with their files' stems.
 pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
     let mut services: Vec<&str> = Vec::new();
     for service in summary.cells.iter().flat_map(|cell| &cell.services) {
@@ -59,8 +59,8 @@ pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
             let title = format!("{measure} of {service}");
             let svg = match axes {
                 [axis] => sweep::curve(&title, axis, &points),
-                [down, across] => sweep::map(&title, [down, across], &points),
-                _ => None,
+                [down @ .., across] => sweep::map(&title, [&Axis::joint(down), across], &points),
+                [] => None,
             };
             let name = file_stem(&format!("{}-{service}", measure.to_lowercase()));
             pictures.extend(svg.map(|svg| (name, svg)));

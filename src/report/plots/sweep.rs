@@ -49,7 +49,7 @@ pub(super) fn rpo(service: &ServiceSummary) -> Point {
     };
     [&service.rpo.p50, &service.rpo.p95].map(|quantile| {
         let Quantile { at, lower, upper, .. } = quantile.as_ref()?;
-        Some(Level { ends: [age(lower)?, age(upper)?], at: age(at)?, open: false })
+        Some(Level { ends: [age(lower)?, age(upper)?], at: age(at)?, open: service.rpo_at_least })
     })
 }
 
@@ -76,7 +76,9 @@ pub(super) fn curve(title: &str, axis: &Axis, points: &[Point]) -> Option<String
     picture((WIDTH, 450), |canvas| {
         canvas.text((16, 24), title, Lettering::new(17, DARK, Anchor::Left))?;
         let note = "median (blue) and p95 (orange) in seconds, with 95 % intervals";
-        canvas.text((16, 45), note, Lettering::new(11, MIDDLE, Anchor::Left))?;
+        let is_open = points.iter().flatten().flatten().any(|level| level.open);
+        let note = format!("{note}{}", if is_open { "; red: that or more" } else { "" });
+        canvas.text((16, 45), &note, Lettering::new(11, MIDDLE, Anchor::Left))?;
         for (y, label) in scale.marks() {
             canvas.line((LEFT, y), (RIGHT, y), (LIGHT, 1))?;
             canvas.text((LEFT - 8, y), &label, Lettering::new(11, MIDDLE, Anchor::Right))?;

@@ -7,9 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::complaint::{Place, Wrong, shortened};
-use super::host_and_port;
+use super::hosts::{HostTable, NAMES_MAX};
 use super::resources::Resources;
-use super::zoo::{HostTable, NAMES_MAX, Server};
+use super::zoo::Server;
+use super::{host_and_port, same_host};
 
 /// A process on a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -224,12 +225,19 @@ impl Deriver<'_> {
         &mut self,
         ids: Vec<(String, Vec<String>)>,
     ) -> Result<Vec<(String, Vec<String>)>, Wrong> {
-        let mut here = Vec::new();
-        let mut others = Vec::new();
-        for (group, ids) in &ids {
-            match self.shared_of(group, ids) {
-                Some(_) => here.push((group.clone(), ids.clone())),
-                None => others.push(group.clone()),
+        let shared: Vec<_> = ids.iter().map(|(group, ids)| self.shared_of(group, ids)).collect();
+        // A journal is one nameservice's, though a key without a suffix seems to be of all.
+        let owner = |journal: &str| {
+            let with = ids.iter().zip(&shared).filter(|of| of.1.as_deref() == Some(journal));
+            self.owner(journal, &with.map(|((group, _), _)| group).collect::<Vec<_>>())
+        };
+        let (mut here, mut others) = (Vec::new(), Vec::new());
+        for (service @ (group, _), journal) in ids.iter().zip(&shared) {
+            match journal.as_deref().map(owner) {
+                Some(owner) if owner.is_none_or(|owner| owner == group) => {
+                    here.push(service.clone())
+                }
+                Some(_) | None => others.push(group.clone()),
             }
         }
         let place = self.place("dfs.nameservices");
@@ -248,6 +256,14 @@ impl Deriver<'_> {
             self.note(place, &note);
         }
         Ok(here)
+    }
+
+    /// Whose a journal is, if the files say so.
+    fn owner<'g>(&self, journal: &str, groups: &[&'g String]) -> Option<&'g String> {
+        let said = |key: &str| self.keys.set.get(key).map(|set| set.value.as_str());
+        let default = said("fs.defaultFS").and_then(|default| default.split('/').nth(2));
+        let names = [said("dfs.nameservice.id"), journal.rsplit('/').next(), default];
+        names.into_iter().flatten().find_map(|name| groups.iter().copied().find(|one| *one == name))
     }
 
     fn shared_of(&mut self, group: &str, ids: &[String]) -> Option<String> {
@@ -312,7 +328,7 @@ impl Deriver<'_> {
             self.run("nfs1", Run { role: FILER, name: None, group: Some(clean(group)) });
             return Ok(());
         };
-        let authority = rest.split('/').next().unwrap_or_default();
+        let (authority, id) = rest.split_once('/').unwrap_or((rest, ""));
         let mut journals = 0;
         for address in authority.split(';').filter(|address| !address.trim().is_empty()) {
             if address.contains(',') {
@@ -337,7 +353,22 @@ impl Deriver<'_> {
             }
             _ => {}
         }
-        Ok(())
+        if id.is_empty() || rest.contains(char::is_whitespace) {
+            let claim = format!("{key}: with a blank, or without an id, it names no journal");
+            return Err(Wrong::at(place, claim).hint("qjournal://jn1:8485;jn2:8485;jn3:8485/id"));
+        }
+        self.journal_directory()
+    }
+
+    /// `JournalNode.validateAndCreateJournalDir`: unlike a NameNode's, it is no URI.
+    fn journal_directory(&self) -> Result<(), Wrong> {
+        const KEY: &str = "dfs.journalnode.edits.dir";
+        let is_relative = |first: char| first.is_ascii_alphanumeric() || ".~".contains(first);
+        match self.keys.set.get(KEY).filter(|set| set.value.starts_with(is_relative)) {
+            Some(set) => Err(Wrong::at(set.place, format!("{KEY}: no JournalNode starts with it"))
+                .hint("expected a path that begins with /, without file:")),
+            None => Ok(()),
+        }
     }
 
     /// Stock servers in the place of unknown ones.
@@ -457,8 +488,19 @@ impl Deriver<'_> {
         }
         let mut voters = Vec::new();
         let mut endpoints = BTreeSet::new();
+        let listed: Vec<String> = servers.iter().map(|one| self.table.name(&one.host)).collect();
+        let is_unlisted = |name: &&String| !listed.iter().any(|host| same_host(host, name));
+        let unlisted: Vec<&String> = named.iter().filter(is_unlisted).collect();
         for server in servers {
-            let host = self.table.host(&server.host, server.place)?;
+            // A server's own line may say where it listens instead of where it is.
+            let host = match (server.host.as_str(), &unlisted[..]) {
+                ("0.0.0.0", [own]) => {
+                    let note = format!("0.0.0.0 is taken for {own}, which no other line names");
+                    self.note(server.place, &note);
+                    (*own).clone()
+                }
+                _ => self.table.host(&server.host, server.place)?,
+            };
             if !endpoints.insert((host.clone(), server.ports.0.clone()))
                 || !endpoints.insert((host.clone(), server.ports.1.clone()))
             {

@@ -8,10 +8,10 @@ use super::super::complaint::Wrong;
 use super::cluster::{Cluster, Run};
 use super::haproxy::Server;
 use super::hive::{METASTORE, METASTORE_PROXY};
+use super::hosts::HostTable;
 use super::keepalived::Keepalived;
 use super::options::Line;
 use super::stack::METASTORE_PORTS;
-use super::zoo::HostTable;
 
 const ADDRESS: &str = "metastore-address";
 const DIRECTOR: &str = "metastore-lvs";
@@ -91,6 +91,10 @@ impl Keepalived {
     /// What holds for all that is placed, and notes on what is not.
     pub(super) fn lines(self, cluster: &mut Cluster) -> Vec<Line> {
         let mut lines: Vec<Line> = self.settings.into_values().chain(self.unread).collect();
+        for place in self.unchecked {
+            let note = "no check: keepalived never takes this server out; here it is checked";
+            cluster.note(place, note);
+        }
         let mut is_first = true;
         for section in self.virtual_servers {
             let mut ports = section.servers.iter().map(|server| server.port.as_str());

@@ -157,8 +157,8 @@ impl Reader {
         let mut words = words.iter();
         let mut unread = Vec::new();
         while let Some(word) = words.next() {
-            if *word == "check" {
-                self.set(word, "yes", place);
+            if *word == "check" || *word == "no-check" && holds {
+                self.set("check", if *word == "check" { "yes" } else { "no" }, place);
                 continue;
             }
             if !PARAMETERS.contains(word) {

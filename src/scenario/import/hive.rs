@@ -7,9 +7,9 @@
 use super::super::complaint::{Place, Wrong, shortened};
 use super::cluster::{Cluster, Deriver, Run, list};
 use super::host_and_port;
+use super::hosts::HostTable;
 use super::resources::{Resources, Set};
 use super::secrets::bare_address;
-use super::zoo::HostTable;
 use crate::engine::time::SimDuration;
 use crate::systems::hms::api::driver::{Driver, OPTIONS, options};
 

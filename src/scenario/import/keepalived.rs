@@ -28,6 +28,8 @@ pub(super) struct Keepalived {
     pub(super) settings: BTreeMap<String, Line>,
     /// What nothing here reads.
     pub(super) unread: Vec<Line>,
+    /// Real servers without a check.
+    pub(super) unchecked: Vec<Place>,
 }
 
 /// Keywords that have a key, each with a value. Those of a check count before a server's, and these
@@ -145,6 +147,7 @@ impl Keepalived {
             let (checks, own): (Vec<&Statement>, Vec<&Statement>) =
                 server.inside.iter().partition(|one| one.key().ends_with("_CHECK"));
             own.into_iter().for_each(|one| self.keyword(&mut section, one, holds));
+            self.unchecked.extend(checks.is_empty().then_some(server.place));
             for check in checks {
                 if check.key() != "TCP_CHECK" {
                     self.unread(check.key(), "", check.place);

@@ -10,6 +10,7 @@ mod directors;
 mod files;
 mod haproxy;
 mod hive;
+mod hosts;
 mod keepalived;
 mod options;
 mod patroni;
@@ -33,13 +34,14 @@ use crate::systems::hdfs::fencing::methods::{Line as Method, always_fails, lines
 use cluster::{Cluster, derive};
 pub use files::Files;
 pub use hive::read_timeout;
+use hosts::HostTable;
 use options::{Line, is_on, read_flags, read_my_cnf, switched};
-use resources::{Resources, Set};
+use resources::{Resources, Rows, Set};
 use secrets::{repeated, said_openly};
 use stack::Stack;
 use write::{Keys, Writing};
 use xml::{FILE_BYTES_MAX, read_properties};
-use zoo::{HostTable, read_lines, read_server};
+use zoo::{read_lines, read_servers};
 
 /// The longest span of an option, in its own unit.
 const NEVER: u64 = u32::MAX as u64;
@@ -105,19 +107,19 @@ pub fn import(
     let lines = zoo.first().map(|(source, text)| read_lines(*source, text));
     let hosts = texts(files.hosts.as_slice())?.pop().unwrap_or_default();
     let work = || -> Result<Imported, Wrong> {
-        let table = HostTable::read(hosts.0, &hosts.1)?;
-        let mut keys = Resources::load(properties)?;
+        let mut table = HostTable::read(hosts.0, &hosts.1)?;
+        let mut keys = Resources::load(properties, &words.keys_of("hadoop"))?;
         let mut importer = Importer { words, sources: &sources, notes };
-        let servers = lines
-            .as_ref()
-            .map(|lines| lines.iter().filter_map(read_server).collect::<Result<Vec<_>, _>>())
-            .transpose()?;
+        let servers = lines.as_deref().map(read_servers).transpose()?;
         // Servers that stand in a file of their own are those that clients are told of.
         let apart = lines.iter().flatten().any(|line| line.key == "dynamicConfigFile");
         let unknown = |servers: &Vec<_>| apart && servers.is_empty() && !keys.set.is_empty();
         let servers = servers.filter(|servers| !unknown(servers));
         let mut stack = Stack {
-            hive: (!files.hive_site.is_empty()).then(|| Resources::load(hive)).transpose()?,
+            // `MetastoreConf` prefers the newer name, wherever the older one stands.
+            hive: (!files.hive_site.is_empty())
+                .then(|| Resources::load(hive, &Rows::new()))
+                .transpose()?,
             my_cnf: read_all(&options, read_my_cnf)?,
             patroni: read_all(&members, yaml::read)?,
             manager: read_all(&manager, yaml::read)?,
@@ -138,6 +140,8 @@ pub fn import(
         let balanced = stack.settings(&mut cluster, &table, words)?;
         let unread = stack.haproxy.map(|balancers| balancers.unread).unwrap_or_default();
         let keepalived = stack.keepalived.map(|found| found.lines(&mut cluster));
+        let hosts: Vec<&str> = cluster.hosts.iter().map(|(host, _)| host.as_str()).collect();
+        importer.notes.extend(table.complete(&hosts));
         let others = [
             ("mysql", stack.my_cnf.unwrap_or_default()),
             ("mysql", stack.manager.unwrap_or_default()),
@@ -173,6 +177,14 @@ pub fn host_and_port(address: &str) -> (&str, Option<&str>) {
         Some((host, rest)) => (host, rest.strip_prefix(':')),
         None => address.split_once(':').map_or((address, None), |(host, port)| (host, Some(port))),
     }
+}
+
+/// `zk1` and `zk1.corp.example` are one host.
+pub fn same_host(one: &str, other: &str) -> bool {
+    let short = |name: &str, long: &str| {
+        long.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    };
+    short(one, other) || short(other, one)
 }
 
 struct Importer<'a> {
@@ -262,27 +274,35 @@ impl Importer<'_> {
     ) -> Vec<Said> {
         let [hadoop, hive] = ["hadoop", "hive"].map(|family| self.words.keys_of(family));
         let rows: Vec<_> = others.iter().map(|(family, _)| self.words.keys_of(family)).collect();
-        let properties = [&hadoop, &hive].into_iter().zip(files).flat_map(|(rows, keys)| {
+        let families = [("hadoop", &hadoop), ("hive", &hive)];
+        let properties = families.into_iter().zip(files).flat_map(|(rows, keys)| {
             let overruled = keys.overruled.iter();
             let overruled = overruled.map(|one| (&one.name, &one.value, one.place, false));
             let heard = keys.set.values().map(|set| (&set.name, &set.value, set.place, true));
             overruled.chain(heard).map(move |said| (rows, said))
         });
-        let lines = rows.iter().zip(others).flat_map(|(rows, (_, lines))| {
+        let lines = rows.iter().zip(others).flat_map(|(rows, (family, lines))| {
             let said = lines.iter().map(|line| (&line.key, &line.value, line.place, true));
-            said.map(move |said| (rows, said))
+            said.map(move |said| ((*family, rows), said))
         });
         let mut all: Vec<_> = properties.chain(lines).collect();
         all.sort_by_key(|(_, said)| said.2);
-        let said = all.into_iter().map(|(rows, (name, value, place, counts))| {
-            let newest = renamed(resources::newest(name), cluster);
+        let said = all.into_iter().map(|((family, rows), (name, value, place, counts))| {
+            let newest = renamed(resources::newest(name, rows), cluster);
             let row = find(rows, &newest).map(|found| found.name);
             let at = self.sources.spot(place, name.chars().count());
             let value = match counts && row.is_some() {
                 true => said_openly(name, value).trim().to_string(),
                 false => repeated(name, value),
             };
-            Said { name: name.clone(), key: row.unwrap_or(newest), value, at, counts }
+            Said {
+                name: name.clone(),
+                key: row.unwrap_or(newest),
+                family: Some(family),
+                value,
+                at,
+                counts,
+            }
         });
         said.collect()
     }

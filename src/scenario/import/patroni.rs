@@ -8,8 +8,8 @@ use super::super::complaint::{Place, Wrong};
 use super::cluster::{Cluster, Run, ZOOKEEPER};
 use super::hive::DATABASE;
 use super::host_and_port;
+use super::hosts::HostTable;
 use super::options::Line;
-use super::zoo::HostTable;
 
 /// Below these names stands what a PostgreSQL server or Patroni reads under its own name; a later
 /// one wins.

@@ -9,11 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::super::complaint::{Place, Wrong, shortened};
 use super::secrets;
 use super::xml::Property;
+use crate::engine::config::Key;
 
 /// Substitutions in one value, as in `Configuration.MAX_SUBST`.
 const SUBSTITUTIONS_MAX: usize = 20;
-/// A value that grows beyond this is hostile.
-const VALUE_BYTES_MAX: usize = 1 << 20;
+/// Files in which substitution writes more than this, all steps together, are hostile.
+const SUBSTITUTED_BYTES_MAX: usize = 16 << 20;
 
 /// Older names of keys that shape the cluster (those of rows stand in the rows).
 const OLDER: &[(&str, &str)] = &[
@@ -25,6 +26,9 @@ const OLDER: &[(&str, &str)] = &[
     ("dfs.name.dir", "dfs.namenode.name.dir"),
     ("dfs.name.edits.dir", "dfs.namenode.edits.dir"),
 ];
+
+/// Keys by each of their names.
+pub(super) type Rows = BTreeMap<&'static str, &'static dyn Key>;
 
 /// A value, and where it was set.
 #[derive(Clone, Debug)]
@@ -51,15 +55,20 @@ pub(super) struct Resources {
 }
 
 impl Resources {
-    /// Loads properties in the order of their files.
-    pub(super) fn load(properties: Vec<Property>) -> Result<Resources, Wrong> {
+    /// Loads properties in the order of their files; all names of one of `rows` are one key.
+    pub(super) fn load(properties: Vec<Property>, rows: &Rows) -> Result<Resources, Wrong> {
         let mut raw: BTreeMap<String, Property> = BTreeMap::new();
         let (mut notes, mut overruled) = (Vec::new(), Vec::new());
         // All that one file says of a name, where it says it more than once.
         let mut repeated: BTreeMap<(String, usize), Vec<Property>> = BTreeMap::new();
         for property in properties {
-            let name = newest(&property.name).to_string();
+            let name = newest(&property.name, rows).to_string();
             if let Some(before) = raw.get(&name) {
+                if property.value.is_empty() && !before.value.is_empty() {
+                    let note = format!("{name} is empty: \"{}\" stays", short(before));
+                    notes.push((property.place, note));
+                    continue;
+                }
                 let same = before.value.trim() == property.value.trim();
                 if before.is_final {
                     if !same {
@@ -83,9 +92,10 @@ impl Resources {
             let counts = raw[&name].value.trim();
             overruled.extend(earlier.into_iter().filter(|one| one.value.trim() != counts));
         }
-        let mut set = BTreeMap::new();
+        let (mut set, mut room) = (BTreeMap::new(), SUBSTITUTED_BYTES_MAX);
+        let value_of = |name: &str| raw.get(newest(name, rows)).map(|one| one.value.clone());
         for (name, property) in &raw {
-            let value = substituted(&property.value, &raw)
+            let value = substituted(&property.value, &value_of, &mut room)
                 .map_err(|why| Wrong::at(property.place, format!("{}: {why}", shortened(name))))?;
             let value = value.trim().to_string();
             let written = property.name.clone();
@@ -120,31 +130,30 @@ fn short(property: &Property) -> String {
     shortened(&secrets::repeated(&property.name, &property.value))
 }
 
-/// The newest name of a key that shapes the cluster.
-pub(super) fn newest(name: &str) -> &str {
-    OLDER.iter().find(|row| row.0 == name).map_or(name, |row| row.1)
+/// The newest name of a key that shapes the cluster, or is one of `rows`.
+pub(super) fn newest<'a>(name: &'a str, rows: &Rows) -> &'a str {
+    let older = OLDER.iter().find(|row| row.0 == name).map(|row| row.1);
+    older.or_else(|| rows.get(name).map(|row| row.name())).unwrap_or(name)
 }
 
 /// `${name}`, innermost first, at most twenty times. A name that nobody set, or one that leads
-/// back to itself, stays as it is.
-fn substituted(text: &str, raw: &BTreeMap<String, Property>) -> Result<String, String> {
-    let mut text = text.to_string();
+/// back to itself, stays as it is. `room`: bytes that may still be written.
+fn substituted(
+    written: &str,
+    value_of: &dyn Fn(&str) -> Option<String>,
+    room: &mut usize,
+) -> Result<String, String> {
+    let mut text = written.to_string();
     let mut seen = BTreeSet::new();
     for _ in 0..SUBSTITUTIONS_MAX {
         let Some((start, end)) = variable(&text) else { return Ok(text) };
         let name = &text[start + 2..end];
-        let Some(value) = environment(name)
-            .or_else(|| raw.get(newest(name)).map(|property| property.value.clone()))
-        else {
-            return Ok(text);
-        };
-        if !seen.insert(name.to_string()) {
-            return Ok(text);
+        let Some(value) = environment(name).or_else(|| value_of(name)) else { return Ok(text) };
+        if value.contains(&text[start..=end]) || !seen.insert(text.clone()) {
+            return Ok(written.to_string());
         }
         text = [&text[..start], &value, &text[end + 1..]].concat();
-        if text.len() > VALUE_BYTES_MAX {
-            return Err("a value that substitution blows up".to_string());
-        }
+        *room = room.checked_sub(text.len()).ok_or("a value that substitution blows up")?;
     }
     match variable(&text) {
         Some(_) => Err(format!("more than {SUBSTITUTIONS_MAX} substitutions in one value")),
@@ -179,7 +188,7 @@ mod tests {
             is_final: value.ends_with('!'),
             place: Place::default(),
         };
-        let loaded = Resources::load(properties.iter().map(property).collect())?;
+        let loaded = Resources::load(properties.iter().map(property).collect(), &Rows::new())?;
         Ok(loaded.set.into_iter().map(|(name, set)| (name, set.value)).collect())
     }
 
@@ -187,6 +196,7 @@ mod tests {
     fn later_wins_unless_final() {
         assert_eq!(load(&[("a", "1"), ("a", "2")]).unwrap()["a"], "2");
         assert_eq!(load(&[("a", "1!"), ("a", "2")]).unwrap()["a"], "1!");
+        assert_eq!(load(&[("a", "1"), ("a", "")]).unwrap()["a"], "1", "an empty value is none");
     }
 
     #[test]
@@ -198,7 +208,8 @@ mod tests {
                 is_final: false,
                 place: Place::default(),
             };
-            let loaded = Resources::load(values.iter().map(property).collect()).unwrap();
+            let loaded =
+                Resources::load(values.iter().map(property).collect(), &Rows::new()).unwrap();
             loaded.overruled.into_iter().map(|one| one.value).collect::<Vec<_>>()
         };
         assert_eq!(of(&["true", "true", "false"]), ["true", "true"]);
@@ -212,6 +223,8 @@ mod tests {
         assert_eq!(set.unwrap()["a"], "deep/x");
         let set = load(&[("a", "${b}"), ("b", "${a}"), ("u", "/tmp/${user.name}")]).unwrap();
         assert_eq!((set["a"].as_str(), set["u"].as_str()), ("${b}", "/tmp/${user.name}"));
+        assert_eq!(load(&[("a", "j1.${d};j2.${d}"), ("d", "x")]).unwrap()["a"], "j1.x;j2.x");
+        assert_eq!(load(&[("a", "${a}:x")]).unwrap()["a"], "${a}:x");
         assert_eq!(load(&[("p", "${env.PORT:-8020}")]).unwrap()["p"], "8020");
     }
 
@@ -224,7 +237,8 @@ mod tests {
         let last = [&chain[..], &[("k30", "end")]].concat();
         assert!(load(&last).unwrap_err().claim.contains("more than 20 substitutions"));
         let wide = "x".repeat(600_000);
-        let twice = format!("{wide}${{a}}");
-        assert!(load(&[("a", &wide), ("b", &twice)]).unwrap_err().claim.contains("blows up"));
+        let names: Vec<String> = (0..30).map(|n| format!("k{n}")).collect();
+        let many = names.iter().map(|name| (name.as_str(), "${a}")).chain([("a", wide.as_str())]);
+        assert!(load(&many.collect::<Vec<_>>()).unwrap_err().claim.contains("blows up"));
     }
 }

@@ -11,11 +11,11 @@ use super::super::vocabulary::Vocabulary;
 use super::cluster::{Cluster, Run};
 use super::haproxy::{BACKUP, Balancers, Section};
 use super::hive::{self, DATABASE, DATABASE_PROXY, METASTORE, METASTORE_PROXY};
+use super::hosts::HostTable;
 use super::keepalived::Keepalived;
 use super::options::{Line, is_on};
 use super::patroni;
 use super::resources::Resources;
-use super::zoo::HostTable;
 
 pub(super) const IMPALAD: &str = "impalad";
 pub(super) const CATALOGD: &str = "catalogd";

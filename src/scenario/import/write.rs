@@ -12,9 +12,9 @@ use super::super::vocabulary::{Section, Vocabulary};
 use super::Files;
 use super::cluster::{Cluster, NAMENODE, Run, ZOOKEEPER, clean};
 use super::hive::DATABASE;
+use super::hosts::HostTable;
 use super::options::Line;
 use super::stack::{CATALOGD, IMPALAD};
-use super::zoo::HostTable;
 use crate::engine::config::Key;
 
 const POSTGRESQL: &str = "postgresql";

@@ -1,17 +1,14 @@
 //! Zoo: what ZooKeeper would read out of zoo.cfg.
 //!
-//! Here: Java's properties syntax, the server list, hosts files.
+//! Here: Java's properties syntax, the server list.
 //! Never here: what a key does.
 //! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig.parseProperties`, `java.util.Properties.load`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::super::complaint::{Place, Wrong, shortened};
 use super::host_and_port;
 use super::options::Line;
-
-/// Names in one list. They are compared with each other: thousands are a mistake, or an attack.
-pub(super) const NAMES_MAX: usize = 1_024;
 
 /// A member of the ensemble.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,8 +54,22 @@ pub(super) fn read_lines(source: usize, text: &str) -> Vec<Line> {
     lines
 }
 
+/// The servers of zoo.cfg. A file without `dataDir` is a part of one, which may lack more.
+pub(super) fn read_servers(lines: &[Line]) -> Result<Vec<Server>, Wrong> {
+    let servers = lines.iter().filter_map(read_server).collect::<Result<Vec<_>, _>>()?;
+    let has = |key: &str| lines.iter().any(|line| line.key == key);
+    let lacked = ["initLimit", "syncLimit"].into_iter().find(|key| has("dataDir") && !has(key));
+    match lacked.zip(servers.iter().filter(|server| !server.observer).nth(1)) {
+        Some((key, server)) => {
+            Err(Wrong::at(server.place, format!("no {key}: without it no server starts"))
+                .hint("ZooKeeper's sample file has initLimit=10 and syncLimit=5"))
+        }
+        None => Ok(servers),
+    }
+}
+
 /// Reads `server.1=host:2888:3888:observer;2181`.
-pub(super) fn read_server(line: &Line) -> Option<Result<Server, Wrong>> {
+fn read_server(line: &Line) -> Option<Result<Server, Wrong>> {
     let id = line.key.strip_prefix("server.")?.to_string();
     Some(parse_server(line, id))
 }
@@ -88,95 +99,6 @@ fn parse_server(line: &Line, id: String) -> Result<Server, Wrong> {
         return Err(wrong());
     }
     Ok(Server { id, host: host.to_string(), ports, observer, place: line.place })
-}
-
-/// Names of hosts, and where they stand: lines of `/etc/hosts` (`10.0.0.1 nn1 nn1.example`) or of
-/// Hadoop's topology table (`nn1 /dc1/rack1`).
-#[derive(Default)]
-pub(super) struct HostTable {
-    /// Any name or address to the name that is used.
-    names: BTreeMap<String, String>,
-    /// Site and rack by any name.
-    places: BTreeMap<String, (String, String)>,
-}
-
-impl HostTable {
-    pub(super) fn read(source: usize, text: &str) -> Result<HostTable, Wrong> {
-        let mut table = HostTable::default();
-        let mut offset = 0;
-        for line in text.split_inclusive('\n') {
-            let place = Place { source, offset };
-            offset += line.len();
-            let words: Vec<&str> =
-                line.split('#').next().unwrap_or_default().split_whitespace().collect();
-            match words.as_slice() {
-                [] => {}
-                [host, path] if path.starts_with('/') => {
-                    let mut steps = path.split('/').filter(|step| !step.is_empty());
-                    let (first, second) = (steps.next(), steps.next());
-                    let (site, rack) = match (first, second) {
-                        (Some(site), Some(rack)) => (site, rack),
-                        (Some(rack), None) => ("site1", rack),
-                        (None, _) => return Err(Wrong::at(place, "an empty path to a rack")),
-                    };
-                    let at = (site.to_string(), rack.to_string());
-                    table.places.insert((*host).to_string(), at);
-                }
-                [address, name, others @ ..] => {
-                    for alias in [address, name].into_iter().chain(others) {
-                        table.names.insert((*alias).to_string(), (*name).to_string());
-                    }
-                }
-                [word] => {
-                    let claim = format!("\"{}\" alone says nothing", shortened(word));
-                    let hint = "expected \"address name\" or \"host /site/rack\"";
-                    return Err(Wrong::at(place, claim).hint(hint));
-                }
-            }
-        }
-        Ok(table)
-    }
-
-    /// The one name of a host.
-    pub(super) fn name(&self, host: &str) -> String {
-        self.names.get(host).map_or_else(|| host.to_string(), String::clone)
-    }
-
-    /// A host that somebody has written, under its one name.
-    pub(super) fn host(&self, written: &str, place: Place) -> Result<String, Wrong> {
-        let host = self.name(written.trim()).replace(':', "-");
-        let fits = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
-        let is_token = host.starts_with("__") && host.ends_with("__");
-        if host.is_empty() || host.len() > 253 || is_token || !host.chars().all(fits) {
-            return Err(Wrong::at(place, format!("\"{}\" is no host", shortened(&host)))
-                .hint("a template? render it first"));
-        }
-        Ok(host)
-    }
-
-    /// The hosts behind some names, each once, in their order.
-    pub(super) fn hosts<'a>(
-        &self,
-        written: impl IntoIterator<Item = (&'a str, Place)>,
-    ) -> Result<Vec<String>, Wrong> {
-        let (mut hosts, mut known) = (Vec::new(), BTreeSet::new());
-        for (name, place) in written {
-            let host = self.host(name, place)?;
-            hosts.extend(known.insert(host.clone()).then_some(host));
-            if NAMES_MAX < hosts.len() {
-                return Err(Wrong::at(place, "one host too many for the same work")
-                    .hint(format!("at most {NAMES_MAX} can be imported")));
-            }
-        }
-        Ok(hosts)
-    }
-
-    /// Its site and rack.
-    pub(super) fn place(&self, host: &str) -> Option<&(String, String)> {
-        let aliases = self.names.iter().filter(|(_, name)| *name == host).map(|(alias, _)| alias);
-        let host = host.to_string();
-        [&host].into_iter().chain(aliases).find_map(|name| self.places.get(name))
-    }
 }
 
 #[cfg(test)]

@@ -36,7 +36,6 @@ key_table! {
     WAL_WRITER_DELAY: SimDuration {
         name: "wal_writer_delay",
         unit: Millis,
-        read_as: Long,
         zero: Refused,
         stock: &[(POSTGRESQL_17, SimDuration::from_millis(200))],
         sweep: (SimDuration::from_millis(1), s(10)),
@@ -46,7 +45,6 @@ key_table! {
     WAL_SENDER_TIMEOUT: SimDuration {
         name: "wal_sender_timeout",
         unit: Millis,
-        read_as: Long,
         stock: &[(POSTGRESQL_17, s(60))],
         sweep: (s(11), s(600)),
         mechanism: "rdbms/postgres",
@@ -56,7 +54,6 @@ key_table! {
     WAL_RECEIVER_TIMEOUT: SimDuration {
         name: "wal_receiver_timeout",
         unit: Millis,
-        read_as: Long,
         zero: Unlimited,
         stock: &[(POSTGRESQL_17, s(60))],
         sweep: (s(11), s(600)),
@@ -66,7 +63,6 @@ key_table! {
     WAL_RETRIEVE_RETRY_INTERVAL: SimDuration {
         name: "wal_retrieve_retry_interval",
         unit: Millis,
-        read_as: Long,
         zero: Refused,
         stock: &[(POSTGRESQL_17, s(5))],
         sweep: (SimDuration::from_millis(100), s(60)),

@@ -312,6 +312,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "scenarios/cases/kudu/leading-master-killed.toml",
     },
     Ablation {
+        of: "sites: copies of HDFS",
+        dropped: "a job that restarts forgets where others have written",
+        file: "src/systems/hdfs/distcp.rs",
+        at: "(Some(*snapshot), «theirs.clone()»)",
+        instead: "BTreeSet::new()",
+        test: "scenarios/cases/sites/active-active/deletion-is-not-echoed-after-a-restart.toml",
+    },
+    Ablation {
         of: "sites: dual ingest",
         dropped: "the other site gets no file",
         file: "src/systems/hdfs/dual_ingest.rs",

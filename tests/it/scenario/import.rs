@@ -23,7 +23,7 @@ const HIVE: &str = include_str!("../../../scenarios/architectures/example/hive-s
 const ZOO: &str = include_str!("../../../scenarios/architectures/example/zoo.cfg");
 const HOSTS: &str = include_str!("../../../scenarios/architectures/example/hosts");
 
-fn import_files(files: &[(&str, &str)]) -> Result<Imported, String> {
+pub(super) fn import_files(files: &[(&str, &str)]) -> Result<Imported, String> {
     import_with(&words(), files)
 }
 
@@ -43,7 +43,7 @@ fn import_with(words: &Vocabulary, files: &[(&str, &str)]) -> Result<Imported, S
 
 /// What was imported is a scenario as it is, and no key of it is unused.
 #[track_caller]
-fn runs(imported: &Imported) -> Scenario {
+pub(super) fn runs(imported: &Imported) -> Scenario {
     runs_with(&words(), imported)
 }
 
@@ -85,7 +85,7 @@ const PAIR: &[(&str, &str)] = &[
     ("dfs.namenode.shared.edits.dir", "qjournal://host-c:8485/ns"),
 ];
 
-fn pair_and(more: &[(&str, &str)]) -> String {
+pub(super) fn pair_and(more: &[(&str, &str)]) -> String {
     properties(&[PAIR, more].concat())
 }
 

@@ -8,6 +8,7 @@ mod complaints;
 mod docs;
 mod hostile;
 mod import;
+mod import_habits;
 pub(crate) mod import_stack;
 mod own;
 mod schema;

@@ -1,0 +1,133 @@
+//! Hosts: the names that a host goes by, and where it stands.
+//!
+//! Here: hosts files, and what they leave open.
+//! Never here: who runs there.
+//! Modelled on: hosts(5); Hadoop `TableMapping`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::super::complaint::{Place, Wrong, shortened};
+
+/// Names in one list. They are compared with each other: thousands are a mistake, or an attack.
+pub(super) const NAMES_MAX: usize = 1_024;
+
+/// Names of hosts, and where they stand: lines of `/etc/hosts` (`10.0.0.1 nn1 nn1.example`) or of
+/// Hadoop's topology table (`nn1 /dc1/rack1`).
+#[derive(Default)]
+pub(super) struct HostTable {
+    /// Any name or address to the name that is used.
+    names: BTreeMap<String, String>,
+    /// Site and rack by any name.
+    places: BTreeMap<String, (String, String)>,
+    /// Where its file begins.
+    start: Place,
+}
+
+impl HostTable {
+    pub(super) fn read(source: usize, text: &str) -> Result<HostTable, Wrong> {
+        let mut table = HostTable { start: Place { source, offset: 0 }, ..HostTable::default() };
+        let mut offset = 0;
+        for line in text.split_inclusive('\n') {
+            let place = Place { source, offset };
+            offset += line.len();
+            let words: Vec<&str> =
+                line.split('#').next().unwrap_or_default().split_whitespace().collect();
+            match words.as_slice() {
+                [] => {}
+                [host, path] if path.starts_with('/') => {
+                    let mut steps = path.split('/').filter(|step| !step.is_empty());
+                    let (first, second) = (steps.next(), steps.next());
+                    let (site, rack) = match (first, second) {
+                        (Some(site), Some(rack)) => (site, rack),
+                        (Some(rack), None) => ("site1", rack),
+                        (None, _) => return Err(Wrong::at(place, "an empty path to a rack")),
+                    };
+                    let at = (site.to_string(), rack.to_string());
+                    table.places.insert((*host).to_string(), at);
+                }
+                [address, name, others @ ..] => {
+                    for alias in [address, name].into_iter().chain(others) {
+                        table.names.insert((*alias).to_string(), (*name).to_string());
+                    }
+                }
+                [word] => {
+                    let claim = format!("\"{}\" alone says nothing", shortened(word));
+                    let hint = "expected \"address name\" or \"host /site/rack\"";
+                    return Err(Wrong::at(place, claim).hint(hint));
+                }
+            }
+        }
+        Ok(table)
+    }
+
+    /// The one name of a host.
+    pub(super) fn name(&self, host: &str) -> String {
+        self.names.get(host).map_or_else(|| host.to_string(), String::clone)
+    }
+
+    /// A host that somebody has written, under its one name.
+    pub(super) fn host(&self, written: &str, place: Place) -> Result<String, Wrong> {
+        let host = self.name(written.trim()).replace(':', "-");
+        let fits = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+        let is_token = host.starts_with("__") && host.ends_with("__");
+        if host.is_empty() || host.len() > 253 || is_token || !host.chars().all(fits) {
+            return Err(Wrong::at(place, format!("\"{}\" is no host", shortened(&host)))
+                .hint("a template? render it first"));
+        }
+        Ok(host)
+    }
+
+    /// The hosts behind some names, each once, in their order.
+    pub(super) fn hosts<'a>(
+        &self,
+        written: impl IntoIterator<Item = (&'a str, Place)>,
+    ) -> Result<Vec<String>, Wrong> {
+        let (mut hosts, mut known) = (Vec::new(), BTreeSet::new());
+        for (name, place) in written {
+            let host = self.host(name, place)?;
+            hosts.extend(known.insert(host.clone()).then_some(host));
+            if NAMES_MAX < hosts.len() {
+                return Err(Wrong::at(place, "one host too many for the same work")
+                    .hint(format!("at most {NAMES_MAX} can be imported")));
+            }
+        }
+        Ok(hosts)
+    }
+
+    /// Its site and rack.
+    pub(super) fn place(&self, host: &str) -> Option<&(String, String)> {
+        let aliases = self.names.iter().filter(|(_, name)| *name == host).map(|(alias, _)| alias);
+        let host = host.to_string();
+        [&host].into_iter().chain(aliases).find_map(|name| self.places.get(name))
+    }
+
+    /// Notes on what the table leaves open of these hosts. Where it has racks, a host that it lacks
+    /// gets one to itself, and a site if there are several: nobody said that it shares one.
+    pub(super) fn complete(&mut self, hosts: &[&str]) -> Vec<(Place, String)> {
+        let known = BTreeSet::from_iter(hosts.iter().copied());
+        let twice = hosts.iter().filter_map(|long| {
+            let short = long.split_once('.').filter(|(short, _)| known.contains(short))?.0;
+            Some(format!(
+                "{short} and {long} are taken for two hosts; if they are one, give --hosts a line \
+                 \"ADDRESS {long} {short}\""
+            ))
+        });
+        let mut notes: Vec<String> = twice.collect();
+        let (placed, lacked): (Vec<&str>, Vec<&str>) =
+            hosts.iter().partition(|host| self.place(host).is_some());
+        let sites = placed.iter().filter_map(|host| self.place(host));
+        let sites = BTreeSet::from_iter(sites.map(|(site, _)| site.clone()));
+        if let Some(first) = sites.first().filter(|_| !lacked.is_empty()) {
+            for host in &lacked {
+                let own = format!("unknown-{host}");
+                let place =
+                    if sites.len() == 1 { (first.clone(), own) } else { (own, "rack".into()) };
+                self.places.insert((*host).to_string(), place);
+            }
+            let what = if sites.len() == 1 { "rack" } else { "site" };
+            let lacked = shortened(&lacked.join(", "));
+            notes.push(format!("no rack for {lacked}: each is taken to have a {what} to itself"));
+        }
+        notes.into_iter().map(|note| (self.start, note)).collect()
+    }
+}
