@@ -198,7 +198,8 @@ pub fn decide(
     let cells = || comparison.plan.cells.iter().zip(&comparison.records);
     let struck = |offer: &&Offer<'_>| {
         let mut own = cells().filter(|(cell, _)| cell.architecture == offer.architecture);
-        own.any(|(cell, records)| cell.every.is_some() && !is_spared(records))
+        !of(offer.architecture).is_empty()
+            && own.any(|(cell, records)| cell.every.is_some() && !is_spared(records))
     };
     let (offers, unstruck): (Vec<&Offer<'_>>, Vec<_>) = offers.iter().partition(struck);
     let unstruck = unstruck.iter().map(|offer| offer.architecture.to_owned()).collect();

@@ -11,8 +11,7 @@ use super::settings::find;
 use super::source::SET;
 use super::tree::{Node, Table};
 use super::vocabulary::Vocabulary;
-use crate::engine::config::parse_bytes;
-use crate::engine::config::{Zero, parse_span};
+use crate::engine::config::{Zero, parse_bytes, parse_span};
 use crate::engine::time::SimDuration;
 
 /// A stretch of one line of a file.

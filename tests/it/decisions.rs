@@ -45,6 +45,17 @@ fn the_baseline_may_be_the_cheapest_that_keeps_what_is_asked_of_the_others() {
 }
 
 #[test]
+fn a_design_that_was_not_yet_up_leaves_the_others_their_advice() {
+    let folder = Folder::new();
+    let up = folder.file("up.toml", SMALL);
+    let late =
+        folder.file("late.toml", &format!("config.hdfs.hadr.namenode.jvm-start = 20000\n{SMALL}"));
+    let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
+    let (text, _) = compared(&folder, &[&up, &late, &kill, "--runs", "2"]);
+    assert!(text.contains("up: the least time"), "{text}");
+}
+
+#[test]
 fn who_is_watched_for_longer_is_no_worse_and_no_better() {
     let folder = Folder::new();
     let old = folder.file("old.toml", SMALL);

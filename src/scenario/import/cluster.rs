@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::super::complaint::{Place, Wrong, shortened};
 use super::hosts::{HostTable, NAMES_MAX};
 use super::resources::Resources;
+use super::secrets::repeated;
 use super::zoo::Server;
 use super::{host_and_port, same_host};
 
@@ -225,19 +226,13 @@ impl Deriver<'_> {
         &mut self,
         ids: Vec<(String, Vec<String>)>,
     ) -> Result<Vec<(String, Vec<String>)>, Wrong> {
-        let shared: Vec<_> = ids.iter().map(|(group, ids)| self.shared_of(group, ids)).collect();
-        // A journal is one nameservice's, though a key without a suffix seems to be of all.
-        let owner = |journal: &str| {
-            let with = ids.iter().zip(&shared).filter(|of| of.1.as_deref() == Some(journal));
-            self.owner(journal, &with.map(|((group, _), _)| group).collect::<Vec<_>>())
-        };
-        let (mut here, mut others) = (Vec::new(), Vec::new());
-        for (service @ (group, _), journal) in ids.iter().zip(&shared) {
-            match journal.as_deref().map(owner) {
-                Some(owner) if owner.is_none_or(|owner| owner == group) => {
-                    here.push(service.clone())
-                }
-                Some(_) | None => others.push(group.clone()),
+        let strangers = self.without_the_journal(&ids);
+        let mut here = Vec::new();
+        let mut others = Vec::new();
+        for (group, ids) in &ids {
+            match self.shared_of(group, ids).filter(|_| !strangers.contains(group)) {
+                Some(_) => here.push((group.clone(), ids.clone())),
+                None => others.push(group.clone()),
             }
         }
         let place = self.place("dfs.nameservices");
@@ -258,12 +253,23 @@ impl Deriver<'_> {
         Ok(here)
     }
 
-    /// Whose a journal is, if the files say so.
-    fn owner<'g>(&self, journal: &str, groups: &[&'g String]) -> Option<&'g String> {
+    /// A journal without a suffix seems to be everybody's, and is one nameservice's. If the files
+    /// say whose: the others that have none of their own.
+    fn without_the_journal(&self, ids: &[(String, Vec<String>)]) -> BTreeSet<String> {
         let said = |key: &str| self.keys.set.get(key).map(|set| set.value.as_str());
-        let default = said("fs.defaultFS").and_then(|default| default.split('/').nth(2));
-        let names = [said("dfs.nameservice.id"), journal.rsplit('/').next(), default];
-        names.into_iter().flatten().find_map(|name| groups.iter().copied().find(|one| *one == name))
+        let inherits = |(group, ids): &&(String, Vec<String>)| {
+            let own = ids.iter().map(|id| format!("{SHARED}.{group}.{id}"));
+            own.chain([format!("{SHARED}.{group}")]).all(|key| said(&key).is_none())
+        };
+        let mut heirs = BTreeSet::from_iter(ids.iter().filter(inherits).map(|of| of.0.clone()));
+        let names = [
+            said("dfs.nameservice.id"),
+            said(SHARED).and_then(|journal| journal.rsplit('/').next()),
+            said("fs.defaultFS").and_then(|default| default.split('/').nth(2)),
+        ];
+        let is_open = said("dfs.internal.nameservices").is_none();
+        let has_owner = is_open && names.into_iter().flatten().any(|name| heirs.remove(name));
+        if has_owner { heirs } else { BTreeSet::new() }
     }
 
     fn shared_of(&mut self, group: &str, ids: &[String]) -> Option<String> {
@@ -357,14 +363,15 @@ impl Deriver<'_> {
             let claim = format!("{key}: with a blank, or without an id, it names no journal");
             return Err(Wrong::at(place, claim).hint("qjournal://jn1:8485;jn2:8485;jn3:8485/id"));
         }
-        self.journal_directory()
+        self.journal_directory(group)
     }
 
     /// `JournalNode.validateAndCreateJournalDir`: unlike a NameNode's, it is no URI.
-    fn journal_directory(&self) -> Result<(), Wrong> {
+    fn journal_directory(&self, group: &str) -> Result<(), Wrong> {
         const KEY: &str = "dfs.journalnode.edits.dir";
         let is_relative = |first: char| first.is_ascii_alphanumeric() || ".~".contains(first);
-        match self.keys.set.get(KEY).filter(|set| set.value.starts_with(is_relative)) {
+        let set = self.keys.set.get(&format!("{KEY}.{group}")).or_else(|| self.keys.set.get(KEY));
+        match set.filter(|set| set.value.starts_with(is_relative)) {
             Some(set) => Err(Wrong::at(set.place, format!("{KEY}: no JournalNode starts with it"))
                 .hint("expected a path that begins with /, without file:")),
             None => Ok(()),
@@ -411,7 +418,7 @@ impl Deriver<'_> {
             let note = format!(
                 "fs.defaultFS = \"{}\" is none of the nameservices {}: clients that do not name \
                  one miss the failover",
-                shortened(&default),
+                shortened(&repeated("fs.defaultFS", &default)),
                 groups.join(", ")
             );
             self.note(self.place("fs.defaultFS"), &note);

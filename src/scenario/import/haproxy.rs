@@ -89,13 +89,19 @@ struct Reader {
     /// What the last `defaults` says.
     defaults: BTreeMap<String, Line>,
     section: Section,
+    /// How many of its servers say `no-check`.
+    exempt: usize,
 }
 
 impl Reader {
     /// A section that has servers is kept; `defaults` count for those behind them.
     fn end(&mut self) {
         let mut section = std::mem::take(&mut self.section);
+        let exempt = std::mem::take(&mut self.exempt);
         if let Some(first) = section.servers.first() {
+            if exempt == section.servers.len() {
+                section.settings.remove("check");
+            }
             let unchecked = || Line::new("check", "no", first.place);
             section.settings.entry("check".to_string()).or_insert_with(unchecked);
         }
@@ -125,6 +131,7 @@ impl Reader {
                 let is_first = self.section.servers.is_empty();
                 let is_backup = parameters.contains(&BACKUP);
                 self.section.servers.push(Server { host, port, is_backup, place });
+                self.exempt += usize::from(parameters.contains(&"no-check"));
                 self.parameters(&format!("server {name}"), parameters, (place, is_first));
             }
             ["default-server", parameters @ ..] => {
@@ -157,8 +164,8 @@ impl Reader {
         let mut words = words.iter();
         let mut unread = Vec::new();
         while let Some(word) = words.next() {
-            if *word == "check" || *word == "no-check" && holds {
-                self.set("check", if *word == "check" { "yes" } else { "no" }, place);
+            if *word == "check" {
+                self.set(word, "yes", place);
                 continue;
             }
             if !PARAMETERS.contains(word) {

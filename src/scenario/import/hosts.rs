@@ -57,6 +57,11 @@ impl HostTable {
                 }
             }
         }
+        for (alias, name) in &table.names {
+            if let Some(place) = table.places.get(alias).cloned() {
+                table.places.entry(name.clone()).or_insert(place);
+            }
+        }
         Ok(table)
     }
 
@@ -96,9 +101,7 @@ impl HostTable {
 
     /// Its site and rack.
     pub(super) fn place(&self, host: &str) -> Option<&(String, String)> {
-        let aliases = self.names.iter().filter(|(_, name)| *name == host).map(|(alias, _)| alias);
-        let host = host.to_string();
-        [&host].into_iter().chain(aliases).find_map(|name| self.places.get(name))
+        self.places.get(host)
     }
 
     /// Notes on what the table leaves open of these hosts. Where it has racks, a host that it lacks

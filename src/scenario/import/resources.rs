@@ -61,18 +61,24 @@ impl Resources {
         let (mut notes, mut overruled) = (Vec::new(), Vec::new());
         // All that one file says of a name, where it says it more than once.
         let mut repeated: BTreeMap<(String, usize), Vec<Property>> = BTreeMap::new();
+        // Of each final value what is shown: it may be long, and overrule thousands.
+        let mut kept: BTreeMap<String, String> = BTreeMap::new();
         for property in properties {
             let name = newest(&property.name, rows).to_string();
-            if let Some(before) = raw.get(&name) {
+            if let Some(before) = raw.get_mut(&name) {
                 if property.value.is_empty() && !before.value.is_empty() {
-                    let note = format!("{name} is empty: \"{}\" stays", short(before));
+                    before.is_final |= property.is_final;
+                    let note = format!("{name} is empty: the earlier value stays");
                     notes.push((property.place, note));
                     continue;
                 }
                 let same = before.value.trim() == property.value.trim();
                 if before.is_final {
                     if !same {
-                        let note = format!("{name} is final and keeps \"{}\"", short(before));
+                        let note = format!(
+                            "{name} is final and keeps \"{}\"",
+                            kept.entry(name.clone()).or_insert_with(|| short(before))
+                        );
                         notes.push((property.place, note));
                         overruled.push(property);
                     }

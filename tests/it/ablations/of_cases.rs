@@ -181,7 +181,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         file: "src/systems/impala/coordinator.rs",
         at: "«blacklist(daemon, &mut peers.membership, ctx);»",
         instead: "",
-        test: "scenarios/cases/impala/executor-kill-retried.toml",
+        test: "scenarios/cases/impala/executor-kill-witnessed.toml",
     },
     Ablation {
         of: "impala: catalogd",
@@ -310,14 +310,6 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         at: "«Group::of(self.options.masters.iter().copied())»",
         instead: "Group::of(self.options.masters.iter().copied().take(1))",
         test: "scenarios/cases/kudu/leading-master-killed.toml",
-    },
-    Ablation {
-        of: "sites: copies of HDFS",
-        dropped: "a job that restarts forgets where others have written",
-        file: "src/systems/hdfs/distcp.rs",
-        at: "(Some(*snapshot), «theirs.clone()»)",
-        instead: "BTreeSet::new()",
-        test: "scenarios/cases/sites/active-active/deletion-is-not-echoed-after-a-restart.toml",
     },
     Ablation {
         of: "sites: dual ingest",

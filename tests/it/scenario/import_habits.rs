@@ -45,6 +45,12 @@ fn what_no_daemon_starts_with_is_refused() {
 }
 
 #[test]
+fn a_nameservices_own_directory_counts_before_that_of_all() {
+    let key = "dfs.journalnode.edits.dir";
+    runs(&imported(&[(key, "file:///d"), (&format!("{key}.ns"), "/data/jn")], &[]));
+}
+
+#[test]
 fn a_server_that_listens_everywhere_is_the_host_that_no_other_line_names() {
     let quorum = [("ha.zookeeper.quorum", "host-a:2181,z2:2181,z3:2181")];
     let scenario = runs(&imported(&quorum, &[("zoo.cfg", SERVERS)]));
@@ -116,6 +122,8 @@ fn servers_that_nobody_checks_are_told() {
     let haproxy = "listen hive\n default-server check\n server h1 m1:9083 no-check\n\
                    server h2 m2:9083 no-check\n";
     assert!(rules(&[("haproxy.cfg", haproxy)]).contains(&"statements/unchecked-servers"));
+    let one = haproxy.replace("m2:9083 no-check", "m2:9083");
+    assert!(!rules(&[("haproxy.cfg", &one)]).contains(&"statements/unchecked-servers"));
     let lvs = "virtual_server 10.0.0.9 9083 {\n real_server 10.0.0.1 9083 {\n weight 1\n }\n}\n";
     let (imported, _) = import_stack::import_files(&[("keepalived.conf", lvs)]).expect("sound");
     assert_noted(&imported, "never takes this server out");
