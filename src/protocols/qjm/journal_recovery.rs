@@ -105,6 +105,10 @@ impl<E: Clone> Journal<E> {
         out: &mut Outbox<Ask<E>>,
     ) {
         let Some(Accepted { epoch, .. }) = accepted else { return };
+        // The syncer may have fetched the whole meanwhile; upstream puts the half beside it.
+        if self.settings.rules.whole_counts_alone && self.segments.finalized_at(start).is_some() {
+            return;
+        }
         if let Some(edits) = self.downloads.remove(&(start, epoch)) {
             self.segments.put(LogFile { start, edits, in_progress: true });
             out.ask(Ask::TakeDownload { start, epoch });
