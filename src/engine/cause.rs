@@ -1,12 +1,13 @@
 //! Cause: which event let which through, and the path that decided how long an outage lasted.
 //!
-//! Here: a ring of binding causes kept from onset on, and the walk back through it.
+//! Here: binding causes kept from onset on, and the walk back through it.
 //! Never here: what a phase of a protocol is called (marks say so, systems register them).
 //! Modelled on: critical-path analysis of program activity graphs (Yang and Miller 1988).
 
 use std::collections::BTreeMap;
 
 use super::id::{EventId, HostId, InterfaceId, ProcessId, ResourceId};
+use super::log::Log;
 use super::net::Between;
 use super::process::{Mark, Tag, Turn};
 use super::time::{SimDuration, SimTime};
@@ -91,7 +92,8 @@ pub(super) struct Causes {
     since: SimTime,
     first: u64,
     most: usize,
-    ring: Ring,
+    /// In the order of their events.
+    kept: Log<Cause>,
     marks: Vec<(EventId, Mark)>,
     overflowed: bool,
     /// Whom each heal let meet again.
@@ -105,40 +107,6 @@ pub(super) enum Healed {
     Cut(Between<HostId>),
     /// This one and everybody.
     Host(HostId),
-}
-
-/// Causes in the order of their events. It grows without moving what it has.
-#[derive(Clone, Default)]
-struct Ring {
-    chunks: Vec<Vec<Cause>>,
-}
-
-impl Ring {
-    /// Causes of one chunk.
-    const CHUNK: usize = 4_096;
-
-    #[inline]
-    fn len(&self) -> usize {
-        let last = self.chunks.last().map_or(0, Vec::len);
-        self.chunks.len().saturating_sub(1) * Ring::CHUNK + last
-    }
-
-    #[inline(always)]
-    fn push(&mut self, cause: Cause) {
-        if self.chunks.last().is_none_or(|last| last.len() == Ring::CHUNK) {
-            std::hint::cold_path();
-            self.chunks.push(Vec::with_capacity(Ring::CHUNK));
-        }
-        self.chunks.last_mut().expect("there is one").push(cause);
-    }
-
-    fn get(&self, at: usize) -> Option<&Cause> {
-        self.chunks.get(at / Ring::CHUNK)?.get(at % Ring::CHUNK)
-    }
-
-    fn iter(&self) -> impl Iterator<Item = &Cause> {
-        self.chunks.iter().flatten()
-    }
 }
 
 /// A stretch of the critical path: from one event to the event that it let through.
@@ -209,7 +177,7 @@ pub enum Unkept {
 }
 
 impl Causes {
-    /// Keeps causes from the event `next` on, `most` at most, unless it does or the ring is full.
+    /// Keeps causes from the event `next` on, `most` at most, unless it does or has had too many.
     pub(super) fn start(&mut self, next: EventId, since: SimTime, most: usize) {
         if !self.recording && !self.overflowed {
             *self = Causes { recording: true, since, first: next.0, most, ..Causes::default() };
@@ -227,8 +195,8 @@ impl Causes {
 
     #[inline(always)]
     pub(super) fn record(&mut self, cause: Cause) {
-        if self.ring.len() < self.most {
-            self.ring.push(cause);
+        if self.kept.len() < self.most {
+            self.kept.push(cause);
         } else {
             (self.recording, self.overflowed) = (false, true);
         }
@@ -257,7 +225,7 @@ impl Causes {
 
     /// Every event so far, in order.
     pub(super) fn all(&self) -> impl Iterator<Item = (EventId, &Cause)> {
-        (self.first..).map(EventId).zip(self.ring.iter())
+        (self.first..).map(EventId).zip(self.kept.iter())
     }
 
     /// Every mark so far, in order.
@@ -266,7 +234,7 @@ impl Causes {
     }
 
     fn get(&self, event: EventId) -> Option<&Cause> {
-        event.0.checked_sub(self.first).and_then(|at| self.ring.get(usize::try_from(at).ok()?))
+        event.0.checked_sub(self.first).and_then(|at| self.kept.get(usize::try_from(at).ok()?))
     }
 
     /// Walks back from `end`, at each event to the latest of its cause, of the gates named so far
@@ -274,7 +242,7 @@ impl Causes {
     /// explains nothing. Stops at `onset`.
     pub(super) fn critical_path(&self, end: EventId, onset: SimTime) -> CriticalPath {
         let is_early = onset < self.since || self.most == 0;
-        let is_late = self.first + self.ring.len() as u64 <= end.0;
+        let is_late = self.first + self.kept.len() as u64 <= end.0;
         let gap = is_early.then_some(Unkept::Onset).or(is_late.then_some(Unkept::End));
         let mut path = CriticalPath { gap, ..CriticalPath::default() };
         let mut at = end;
@@ -339,7 +307,7 @@ impl Causes {
                 && (over, by) == (interface, cause.process)
         };
         let before = usize::try_from(answer.0 - self.first).ok()?;
-        let found = (0..before).rev().find(|at| self.ring.get(*at).is_some_and(is_question))?;
+        let found = (0..before).rev().find(|at| self.kept.get(*at).is_some_and(is_question))?;
         Some(EventId(self.first + found as u64))
     }
 

@@ -20,6 +20,7 @@ use super::host::Cores;
 use super::id::{EventId, FlowId, HostId, ProcessId, ResourceId, SiteId};
 use super::intercept::Interceptions;
 use super::limits::{EVENTS_PENDING_MAX, PARKED_MAX};
+use super::log::Log;
 use super::net::{LinkClasses, Net};
 use super::note::{Note, Stamped};
 use super::process::{Conn, ConnEvent, Gate, Input, Port, Slot, Tag};
@@ -187,8 +188,8 @@ impl Clock {
     }
 
     #[inline]
-    pub(super) fn read(self, now: SimTime) -> LocalTime {
-        let local = self.counted(now);
+    pub(super) fn read(&self, now: SimTime, may_drift: bool) -> LocalTime {
+        let local = if may_drift { self.counted(now) } else { now.as_nanos() };
         LocalTime {
             monotonic: Monotonic::from_nanos(self.booted_ns + local),
             wall: Wall::from_nanos(local.saturating_add_signed(self.wall_offset_ns)),
@@ -196,8 +197,8 @@ impl Clock {
     }
 
     /// Since the start of the run.
-    #[inline]
-    fn counted(self, now: SimTime) -> u64 {
+    #[cold]
+    fn counted(&self, now: SimTime) -> u64 {
         let ns = now.as_nanos() - self.since_ns;
         self.counted_ns + if self.drift_ppm == 0 { ns } else { Clock::drifted(ns, self.drift_ppm) }
     }
@@ -279,7 +280,7 @@ pub(super) struct Core {
     pub(super) interceptions: Interceptions,
     pub(super) census: Option<Census>,
     /// Every message sent, if the run is traced.
-    pub(super) letters: Option<Vec<Letter>>,
+    pub(super) letters: Option<Log<Letter>>,
     pub(super) limit_hit: Option<&'static str>,
     pub(super) events_max: u64,
 }

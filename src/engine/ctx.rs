@@ -132,7 +132,7 @@ impl<'a> Ctx<'a> {
     /// The clocks of the host.
     #[inline]
     pub fn now(&self) -> LocalTime {
-        self.core.hosts[self.host().index()].clock.read(self.core.now)
+        self.core.hosts[self.host().index()].clock.read(self.core.now, self.core.has_drift)
     }
 
     /// The process itself.

@@ -24,7 +24,7 @@ pub struct Digest(pub u64);
 impl Digest {
     /// The digest after one more record of words.
     #[must_use]
-    #[inline]
+    #[inline(always)]
     pub fn with_words<const N: usize>(self, words: [u64; N]) -> Digest {
         // Little-endian bytes on every machine. `map` is inlined only by link-time optimization.
         let mut bytes = [[0; 8]; N];

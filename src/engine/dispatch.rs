@@ -11,7 +11,6 @@ use super::event::{Event, Kind, Segment};
 use super::event_list::{Due, Handle};
 use super::id::{EventId, ProcessId};
 use super::process::{ConnEvent, Input, Tag};
-use super::tcp::read_at_once;
 use super::time::SimTime;
 use super::world::World;
 
@@ -49,14 +48,17 @@ impl World {
             self.core.now = at;
             let bound = Bound { cause, ..Bound::default() };
             // What most events are stays within the loop.
-            if let Event::Segment { end, segment: Segment { gate, index, kind: Kind::Data, .. } } =
-                *event
-                && self.core.net.disturbances == 0
-                && let Some((process, input, detail)) =
-                    read_at_once(&mut self.core.conns, end, index)
+            if let Event::Segment { end, segment: Segment { gate, index, sequence, kind } } = *event
             {
-                let bound = Bound { gate: EventId(gate.into()), detail, ..bound };
-                self.enter(process, input, (handle, &bound));
+                if kind == Kind::Data
+                    && let Some((process, input, detail)) = self.core.read_at_once(end, index)
+                {
+                    let bound = Bound { gate: EventId(gate.into()), detail, ..bound };
+                    self.enter(process, input, (handle, &bound));
+                } else {
+                    let segment = Segment { gate, index, sequence, kind };
+                    self.dispatch(&Event::Segment { end, segment }, handle, cause);
+                }
             } else if let Event::Timer { process, kind, arg } = *event {
                 self.enter(process, Input::Timer(Tag { kind, arg }), (handle, &bound));
             } else {

@@ -21,6 +21,8 @@ const BOTTOM_MAX: usize = 512;
 /// Nor is one above this level, which spans 17 ms: messages go into the bottom, and time-outs, most
 /// of which are cancelled, do not.
 const BOTTOM_LEVEL_MAX: usize = 4;
+/// Unless it is of the next level, a second, and has so few: each would need a turn of its own.
+const SPARSE: usize = 32;
 /// A bottom in which a new event had to pass so many goes back to the wheel.
 const PASSED_MAX: usize = 64;
 /// So few are sorted by comparing them.
@@ -406,7 +408,8 @@ impl<E: Copy> EventList<E> {
             self.hand = high | (digit as u64) << shift;
             let mut bucket = self.empty(level * DIGITS + digit);
             let len = bucket.len as usize;
-            if level == 0 || level <= BOTTOM_LEVEL_MAX && len <= BOTTOM_MAX {
+            let is_sparse = level == BOTTOM_LEVEL_MAX + 1 && len <= SPARSE;
+            if level == 0 || level <= BOTTOM_LEVEL_MAX && len <= BOTTOM_MAX || is_sparse {
                 self.bottom_end = self.hand.saturating_add(1_u64 << shift);
                 return self.sort_into_bottom(bucket, shift);
             }

@@ -5,6 +5,8 @@
 //! Never here: what the work is; disks, network.
 //! Modelled on: a scheduler's run queue as its victims see it: a factor with a long tail.
 
+use std::collections::VecDeque;
+
 use super::dice::{Address, Noise, Purpose};
 use super::disk::DiskOptions;
 use super::distributions::log_normal;
@@ -86,8 +88,8 @@ impl Pace {
 /// The cores of a host.
 #[derive(Clone)]
 pub(super) struct Cores {
-    /// When each is free again.
-    free_at: Vec<SimTime>,
+    /// When each is free again, the earliest first.
+    free_at: VecDeque<SimTime>,
     contention: Contention,
     pub(super) pace: Pace,
     noise: Noise,
@@ -98,7 +100,7 @@ pub(super) struct Cores {
 impl Cores {
     pub(super) fn new(options: &HostOptions, address: Address) -> Cores {
         Cores {
-            free_at: vec![SimTime::START; options.cores.max(1) as usize],
+            free_at: vec![SimTime::START; options.cores.max(1) as usize].into(),
             contention: options.contention,
             pace: Pace::default(),
             noise: Noise::of(address, CONTENTION, 0),
@@ -113,12 +115,14 @@ impl Cores {
     /// When work of `span` that may start at `from` will be done, on the first free core; `woken`:
     /// by a thread that slept until then.
     pub(super) fn occupy(&mut self, from: SimTime, span: SimDuration, woken: bool) -> SimTime {
-        let first = (0..self.free_at.len()).min_by_key(|core| self.free_at[*core]);
-        let first = first.expect("a host has a core");
-        let from = self.free_at[first].max(from);
+        let from = self.free_at.pop_front().expect("a host has a core").max(from);
         let span = if woken { self.stretched(from, span) } else { self.slowed(from, span) };
         let done = from + span;
-        self.free_at[first] = done;
+        if self.free_at.back().is_none_or(|last| *last <= done) {
+            self.free_at.push_back(done);
+        } else {
+            self.free_at.insert(self.free_at.partition_point(|other| *other <= done), done);
+        }
         done
     }
 
@@ -133,10 +137,16 @@ impl Cores {
         self.pace.stretch(from, span)
     }
 
+    #[inline]
     fn drawn(&mut self, median: SimDuration, spread_ppm: u64) -> SimDuration {
         if median.is_zero() || self.contention == Contention::default() {
             return median;
         }
+        self.draw(median, spread_ppm)
+    }
+
+    #[inline(never)]
+    fn draw(&mut self, median: SimDuration, spread_ppm: u64) -> SimDuration {
         self.draws += 1;
         let median = median.scaled(self.contention.factor_ppm, 1_000_000);
         log_normal(median, spread_ppm, self.noise.at(self.draws))

@@ -57,7 +57,7 @@ impl Net {
     ) -> CutId {
         let id = self.next_cut();
         self.impaired.push(Impaired { id, between, by, until });
-        self.count_disturbances();
+        self.take_sides();
         id
     }
 

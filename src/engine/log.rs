@@ -38,12 +38,18 @@ impl<R: Clone> Log<R> {
     }
 
     /// Adds a record.
+    #[inline]
     pub fn push(&mut self, record: R) {
         self.tail.push(record);
         if self.tail.len() == CHUNK {
-            let full = std::mem::replace(&mut self.tail, Vec::with_capacity(CHUNK));
-            self.chunks.push(Arc::new(full));
+            self.seal();
         }
+    }
+
+    #[cold]
+    fn seal(&mut self) {
+        let full = std::mem::replace(&mut self.tail, Vec::with_capacity(CHUNK));
+        self.chunks.push(Arc::new(full));
     }
 
     /// The record at an index.

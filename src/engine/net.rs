@@ -95,6 +95,21 @@ impl<T: Copy + Ord> Between<T> {
     }
 }
 
+/// On which side of cuts and impairments a host stands: a bit for each, shared if they are many.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Sides {
+    from: u32,
+    to: u32,
+}
+
+impl Sides {
+    /// `false`: certainly none of them lies between the two.
+    #[inline]
+    const fn face(self, other: Sides) -> bool {
+        (self.from & other.to) | (self.to & other.from) != 0
+    }
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct HostNet {
     pub(super) rack: RackId,
@@ -109,6 +124,7 @@ pub(super) struct HostNet {
     pub(super) misnamed: bool,
     /// How often its address has changed.
     pub(super) moves: u32,
+    pub(super) sides: Sides,
     pub(super) nic_free_at: SimTime,
 }
 
@@ -203,6 +219,14 @@ impl Net {
         self.disturbances == 0 || self.lets_through(from, to)
     }
 
+    /// Whether all that is wrong concerns others than these two. `false`: perhaps not.
+    #[inline]
+    pub(super) fn spares(&self, [one, other]: [HostId; 2]) -> bool {
+        let (a, b) = (&self.hosts[one.index()], &self.hosts[other.index()]);
+        let is_well = |host: &HostNet| host.up && !host.frozen && !host.silent;
+        is_well(a) && is_well(b) && !a.sides.face(b.sides)
+    }
+
     fn lets_through(&self, from: HostId, to: HostId) -> bool {
         let (a, b) = (&self.hosts[from.index()], &self.hosts[to.index()]);
         if !(a.up && b.up) || a.frozen || b.frozen {
@@ -211,7 +235,8 @@ impl Net {
         if from == to {
             return true;
         }
-        !(a.silent || b.silent || self.cuts.iter().any(|(_, cut)| cut.covers(from, to)))
+        let is_cut = || self.cuts.iter().any(|(_, cut)| cut.covers(from, to));
+        !(a.silent || b.silent || a.sides.face(b.sides) && is_cut())
     }
 
     /// Whether both directions are open.
@@ -223,7 +248,7 @@ impl Net {
     pub(super) fn cut(&mut self, between: Between<HostId>) -> CutId {
         let id = self.next_cut();
         self.cuts.push((id, between));
-        self.count_disturbances();
+        self.take_sides();
         id
     }
 
@@ -243,7 +268,7 @@ impl Net {
         let before = self.cuts.len() + self.impaired.len();
         self.cuts.retain(|(cut, _)| *cut != id);
         self.impaired.retain(|impaired| impaired.id != id);
-        self.count_disturbances();
+        self.take_sides();
         self.cuts.len() + self.impaired.len() < before
     }
 
@@ -261,6 +286,18 @@ impl Net {
         let wires = u32::try_from(self.cuts.len() + self.impaired.len()).expect("few cuts");
         self.disturbances = hosts + wires;
     }
+
+    /// After a cut or an impairment came or went.
+    pub(super) fn take_sides(&mut self) {
+        self.count_disturbances();
+        self.hosts.iter_mut().for_each(|host| host.sides = Sides::default());
+        let impaired = self.impaired.iter().map(|one| &one.between);
+        for (nth, between) in (0..).zip(self.cuts.iter().map(|(_, cut)| cut).chain(impaired)) {
+            let bit = 1_u32.rotate_left(nth);
+            between.from.iter().for_each(|host| self.hosts[host.index()].sides.from |= bit);
+            between.to.iter().for_each(|host| self.hosts[host.index()].sides.to |= bit);
+        }
+    }
 }
 
 impl HostNet {
@@ -272,6 +309,7 @@ impl HostNet {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::engine::impair::Impairment;
 
     fn four_hosts() -> Net {
         let mut net = Net::new(LinkClasses::default());
@@ -284,6 +322,7 @@ mod tests {
                 silent: false,
                 misnamed: false,
                 moves: 0,
+                sides: Sides::default(),
                 nic_free_at: SimTime::START,
             });
         }
@@ -310,5 +349,33 @@ mod tests {
         assert!(!net.open(a, b) && net.open(b, b));
         net.disturb(b, |host| &mut host.silent, false);
         assert_eq!(net.disturbances, 0);
+    }
+
+    /// Beside a look at every cut, with more of them than there are bits.
+    #[test]
+    fn nobody_is_spared_whom_a_cut_or_an_impairment_concerns() {
+        let (mut net, mut standing) = (four_hosts(), Vec::new());
+        let pairs = || (0..16).map(|n| [HostId(n / 4), HostId(n % 4)]).filter(|[a, b]| a != b);
+        let check = |net: &Net| {
+            for [a, b] in pairs() {
+                let is_cut = |a, b| net.cuts.iter().any(|(_, cut)| cut.covers(a, b));
+                let is_hit = |a, b| is_cut(a, b) || net.ailing(a, b).next().is_some();
+                let is_well = !is_hit(a, b) && !is_hit(b, a);
+                assert_eq!(net.open(a, b), !is_cut(a, b));
+                assert!(net.spares([a, b]) == is_well || is_well && 32 < net.disturbances);
+            }
+        };
+        for (nth, [a, b]) in pairs().flat_map(|pair| [pair; 5]).enumerate() {
+            let between = Between::new(&[a], &[b], nth % 7 == 3);
+            standing.push(match nth % 3 {
+                0 => net.impair(between, Impairment::Loss { ppm: 1 }, SimTime::NEVER),
+                _ => net.cut(between),
+            });
+            check(&net);
+        }
+        for id in standing {
+            net.heal(id);
+            check(&net);
+        }
     }
 }

@@ -21,7 +21,6 @@ pub(super) use connection::Connection;
 use connection::Stream;
 pub(super) use neighbour::Neighbour;
 pub use probe::KEEP_ALIVE;
-pub(super) use segments::read_at_once;
 
 use super::core::{Core, Listener, Parked};
 use super::dice::{Noise, Purpose};

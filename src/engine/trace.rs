@@ -10,6 +10,7 @@ use super::cause::{Cause, What};
 use super::core::Core;
 use super::id::{EventId, InterfaceId, ProcessId};
 use super::limits::CAUSES_MAX;
+use super::log::Log;
 use super::process::{Mark, Slot};
 use super::time::SimTime;
 use super::world::World;
@@ -59,7 +60,7 @@ impl World {
         self.rouse();
         let next = EventId(self.core.event.0 + 1);
         self.core.causes.start(next, self.core.now, CAUSES_MAX);
-        self.core.letters = Some(Vec::new());
+        self.core.letters = Some(Log::new());
     }
 
     /// Events of which causes were kept, in order.
@@ -74,7 +75,8 @@ impl World {
 
     /// Messages sent since the run is traced, in order, each with its arrival.
     pub fn letters(&self) -> Vec<Letter> {
-        let mut letters = self.core.letters.clone().unwrap_or_default();
+        let mut letters: Vec<Letter> =
+            self.core.letters.iter().flat_map(Log::iter).copied().collect();
         // A place is taken from sending to arrival: the last to take it is the one that is read.
         let mut at_rest: BTreeMap<(InterfaceId, u32), usize> = BTreeMap::new();
         let mut next = 0;

@@ -82,10 +82,26 @@ impl Net {
 
 impl Core {
     /// When a message is on its way: behind those before it, on what flows leave of the wire.
+    #[inline]
     pub(super) fn serialize(&mut self, link: u16, path: [HostId; 2], bytes: u64) -> SimTime {
         let [from, to] = path;
+        let busy = SimDuration::from_nanos(bytes * 1_000_000_000 / self.net.limit(link));
+        if SITE < link || !self.flows.is_idle() || self.pinging.is_late(self.now) {
+            return self.serialize_beside_others(link, [from, to], busy);
+        }
+        let free_at = &mut self.net.hosts[from.index()].nic_free_at;
+        *free_at = (*free_at).max(self.now) + busy;
+        *free_at
+    }
+
+    #[inline(never)]
+    fn serialize_beside_others(
+        &mut self,
+        link: u16,
+        [from, to]: [HostId; 2],
+        mut busy: SimDuration,
+    ) -> SimTime {
         let shared = self.net.shared(link, from, to);
-        let mut busy = SimDuration::from_nanos(bytes * 1_000_000_000 / self.net.limit(link));
         if !self.flows.is_idle() {
             busy = self.flows.slow(busy, shared.unwrap_or(Wire::Out(from)));
         }

@@ -16,7 +16,7 @@ use super::event::Event;
 use super::host::Cores;
 use super::id::{EventId, HostId, InterfaceId, ProcessId, RackId, ResourceId, SiteId};
 use super::limits::CAUSES_MAX;
-use super::net::{HostNet, LinkClasses, LinkOptions};
+use super::net::{HostNet, LinkClasses, LinkOptions, Sides};
 use super::note::{Note, Stamped};
 use super::process::{Process, Tag};
 use super::time::{SimDuration, SimTime};
@@ -95,6 +95,7 @@ impl World {
             silent: false,
             misnamed: false,
             moves: 0,
+            sides: Sides::default(),
             nic_free_at: SimTime::START,
         });
         let address = self.core.address(&format!("host:{name}"));
@@ -314,8 +315,8 @@ impl World {
     }
 
     /// Marks passed since the last call; none unless they are watched.
-    pub fn take_passed(&mut self) -> Vec<Passed> {
-        self.core.passed.as_mut().map(std::mem::take).unwrap_or_default()
+    pub fn drain_passed(&mut self) -> impl Iterator<Item = Passed> {
+        self.core.passed.iter_mut().flat_map(|passed| passed.drain(..))
     }
 
     /// Invariants found broken since the last call.
@@ -333,6 +334,11 @@ impl World {
         self.rouse();
         let next = EventId(self.core.event.0 + 1);
         self.core.causes.start(next, self.core.now, CAUSES_MAX);
+    }
+
+    /// Whether causes are kept now.
+    pub const fn keeps_causes(&self) -> bool {
+        self.core.causes.recording()
     }
 
     /// Keeps no more causes; paths among those that were kept can still be walked.

@@ -108,7 +108,9 @@ pub struct Behaviour {
     first: Vec<Sighting>,
     after: Option<&'static str>,
     hits: Vec<Hit>,
-    passages: BTreeMap<Mark, u32>,
+    /// How often each mark was passed, and the phase that it ends.
+    passages: BTreeMap<Mark, (u32, Option<&'static str>)>,
+    /// Steps that are no marks.
     taken: BTreeSet<u64>,
     /// Those that are not taken all the time.
     steps: Vec<Step>,
@@ -178,7 +180,9 @@ impl Behaviour {
     /// Whether anybody took the step that a trigger waits for.
     pub fn has_step(&self, trigger: &Trigger) -> bool {
         let step = match trigger {
-            Trigger::Mark { mark, .. } | Trigger::Step { mark, .. } => Mark::named(mark).0,
+            Trigger::Mark { mark, .. } | Trigger::Step { mark, .. } => {
+                return self.passages.contains_key(&Mark::named(mark));
+            }
             Trigger::RoleClaimed { role, .. } => CLAIMED + *role as u64,
             Trigger::RoleLost { role, .. } => LOST + *role as u64,
             Trigger::Noted { note, .. } => NOTED | u64::from(note.0),
@@ -189,6 +193,10 @@ impl Behaviour {
 
     fn step(&mut self, at: SimTime, by: ProcessId, step: u64) {
         self.taken.insert(step);
+        self.go_on(at, by, step);
+    }
+
+    fn go_on(&mut self, at: SimTime, by: ProcessId, step: u64) {
         let role = self.roles[by.index()];
         let before = std::mem::replace(&mut self.last[by.index()], step);
         self.feature((at, by), [role, before, step, 0]);
@@ -198,16 +206,17 @@ impl Behaviour {
     }
 
     pub(super) fn passed(&mut self, at: SimTime, by: ProcessId, mark: Mark) {
-        let passages = self.passages.entry(mark).or_default();
+        let first = || (0, self.marks.get(&mark).and_then(|spec| spec.ends_phase));
+        let (passages, ends_phase) = self.passages.entry(mark).or_insert_with(first);
         *passages += 1;
         let nth = *passages;
-        if let Some(spec) = self.marks.get(&mark) {
-            self.after = spec.ends_phase.or(self.after);
-            if nth <= RARE {
-                self.steps.push(Step { mark: spec.name, at, nth, by, strain: self.strain(by) });
-            }
+        self.after = ends_phase.or(self.after);
+        if nth <= RARE
+            && let Some(spec) = self.marks.get(&mark)
+        {
+            self.steps.push(Step { mark: spec.name, at, nth, by, strain: self.strain(by) });
         }
-        self.step(at, by, mark.0);
+        self.go_on(at, by, mark.0);
     }
 
     fn strain(&self, by: ProcessId) -> Strain {

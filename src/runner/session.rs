@@ -213,13 +213,16 @@ impl Session {
         if self.ends_when_violated && self.oracle.violated() {
             return true;
         }
+        if !self.injuries.all_over() {
+            return false;
+        }
         let run = &self.scenario.run;
         let calm_first = SimTime::START + run.warm_up + run.stability; // if nothing goes wrong
         let now = self.world.now();
         let good_enough = || self.ends_when_violated && self.measures.limps(now, LIMPING_MAX);
         let is_well = || self.measures.settled(now) && self.unasked().next().is_none();
         let settled = calm_first <= now && (is_well() || good_enough());
-        self.injuries.all_over() && settled && !self.oracle.waits(now)
+        settled && !self.oracle.waits(now)
     }
 
     /// Services of the workload that nobody has asked for since the warm-up: calm says nothing.
@@ -239,7 +242,7 @@ impl Session {
             if self.world.limit_hit().is_some() || done(self) {
                 return;
             }
-            if self.is_over() {
+            if self.world.keeps_causes() && self.is_over() {
                 self.world.end_causes(); // nothing that lies ahead belongs to an outage's path
             }
             let second = self.world.now().as_nanos() / 1_000_000_000 + 1;
@@ -319,9 +322,9 @@ impl Session {
             self.on_turn(turn);
         }
         if let Some(behaviour) = &mut self.behaviour {
-            for passed in self.world.take_passed() {
-                behaviour.passed(passed.at, passed.process, passed.mark);
-            }
+            self.world
+                .drain_passed()
+                .for_each(|one| behaviour.passed(one.at, one.process, one.mark));
         }
         heard |= self.hear();
         if heard {

@@ -24,6 +24,7 @@ const RETRIES: u64 = 15;
 
 impl Core {
     /// The hosts of a stream: the sender's first.
+    #[inline]
     pub(super) fn path_of(&self, slot: usize, from: usize) -> [HostId; 2] {
         let processes = self.conns[slot].processes;
         let host = |side: usize| self.processes[processes[side].index()].host;

@@ -412,15 +412,15 @@ fn clocks_that_drift_are_steady_when_the_drift_changes() {
     let mut clock = crate::engine::core::Clock::default();
     let at = |s| SimTime::START + SimDuration::from_secs(s);
     clock.drift(at(100), 100_000);
-    let ms = |now| clock.read(now).monotonic.as_nanos() / 1_000_000;
+    let ms = |now| clock.read(now, true).monotonic.as_nanos() / 1_000_000;
     assert_eq!([100, 110].map(|s| ms(at(s))), [100_000, 111_000]);
     clock.drift(at(110), -100_000);
-    let ms = |now| clock.read(now).monotonic.as_nanos() / 1_000_000;
+    let ms = |now| clock.read(now, true).monotonic.as_nanos() / 1_000_000;
     assert_eq!([110, 120].map(|s| ms(at(s))), [111_000, 120_000]);
     // Whoever looks at its clock when a timer goes off finds that its time has come.
     let now = SimTime::from_nanos(123_456_789_012);
     let span = SimDuration::from_nanos(1_000_000_007);
-    let before = clock.read(now).monotonic.as_nanos();
-    let after = clock.read(now + clock.to_sim(span)).monotonic.as_nanos();
+    let before = clock.read(now, true).monotonic.as_nanos();
+    let after = clock.read(now + clock.to_sim(span), true).monotonic.as_nanos();
     assert!((0..=1).contains(&(after - before - span.as_nanos())));
 }

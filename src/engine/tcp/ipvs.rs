@@ -117,6 +117,13 @@ impl Ipvs {
 }
 
 impl Core {
+    /// Whether all that is wrong in the network concerns other connections. `false`: perhaps not.
+    #[inline(never)]
+    pub(super) fn is_spared(&self, slot: usize) -> bool {
+        let is_stray = self.conns[slot].streams.iter().any(|stream| stream.stray);
+        !is_stray && self.ipvs.led.is_empty() && self.net.spares(self.path_of(slot, 0))
+    }
+
     /// The kernel of a director has this virtual server from now on.
     pub(in crate::engine) fn balance(&mut self, director: ProcessId, new: VirtualServer) {
         let next = self.ipvs.virtual_servers.get(&director).map_or(0, |(_, next)| *next);

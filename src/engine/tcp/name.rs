@@ -30,13 +30,6 @@ pub(in crate::engine) struct Names {
     led: Vec<(u32, EventId)>,
 }
 
-impl Names {
-    /// No connection was made through a name.
-    pub(super) const fn lead_nobody(&self) -> bool {
-        self.led.is_empty()
-    }
-}
-
 impl Ctx<'_> {
     /// Which of its addresses the name of a process's host gives now, from 0.
     pub fn resolve(&self, process: ProcessId) -> u32 {
@@ -73,9 +66,9 @@ impl Core {
     }
 
     /// What a connection owes its way to; 0: nothing but its server.
+    #[inline]
     pub(super) fn led_by(&self, slot: usize) -> EventId {
-        let generation = self.conns[slot].generation;
-        let found = self.names.led.get(slot).filter(|(of, _)| *of == generation);
+        let found = self.names.led.get(slot).filter(|(of, _)| *of == self.conns[slot].generation);
         found.map_or(EventId(0), |(_, since)| *since)
     }
 }

@@ -12,29 +12,32 @@ use crate::engine::intercept::Mishap;
 use crate::engine::process::{Conn, ConnEvent, Input, Slot};
 use crate::engine::time::{SimDuration, SimTime};
 
-/// [`Core::on_segment`] for a message whose path is open, if nothing else is in its way.
-#[inline(always)]
-pub(in crate::engine) fn read_at_once(
-    conns: &mut [Connection],
-    end: u32,
-    index: u32,
-) -> Option<(ProcessId, Input, u32)> {
-    let (slot, side) = split(end);
-    let connection = &mut conns[slot];
-    let stream = &connection.streams[other(side)];
-    // A director bars only the client's stream, and with it the acknowledgements of the other.
-    let is_stray = stream.stray || connection.streams[0].stray;
-    if is_stray || stream.waiting.is_some() || !connection.open[side] {
-        return None;
-    }
-    connection.pending -= 1;
-    let Connection { ref processes, generation, interface, .. } = *connection;
-    let message = ConnEvent::Message(Slot { interface, index });
-    let input = Input::Connection(Conn { end, generation }, message);
-    Some((processes[side], input, processes[other(side)].0))
-}
-
 impl Core {
+    /// [`Core::on_segment`] for a message, if nothing is in its way.
+    #[inline(always)]
+    pub(in crate::engine) fn read_at_once(
+        &mut self,
+        end: u32,
+        index: u32,
+    ) -> Option<(ProcessId, Input, u32)> {
+        let (slot, side) = split(end);
+        if self.net.disturbances != 0 && !self.is_spared(slot) {
+            return None;
+        }
+        let connection = &mut self.conns[slot];
+        let stream = &connection.streams[other(side)];
+        // A director bars only the client's stream, and with it the acknowledgements of the other.
+        let is_stray = stream.stray || connection.streams[0].stray;
+        if is_stray || stream.waiting.is_some() || !connection.open[side] {
+            return None;
+        }
+        connection.pending -= 1;
+        let Connection { ref processes, generation, interface, .. } = *connection;
+        let message = ConnEvent::Message(Slot { interface, index });
+        let input = Input::Connection(Conn { end, generation }, message);
+        Some((processes[side], input, processes[other(side)].0))
+    }
+
     #[inline(never)]
     pub(in crate::engine) fn send(&mut self, conn: Conn, message: Slot, gate: EventId) {
         let (slot, side) = (conn.slot(), conn.side());
@@ -45,13 +48,14 @@ impl Core {
         let Some(connection) = live else { return self.slabs.discard(message) };
         assert!(connection.interface == message.interface, "a connection speaks one interface");
         let watched = self.census.is_some() || self.letters.is_some();
-        if watched || !self.interceptions.is_empty() || !self.names.lead_nobody() {
+        if watched || !self.interceptions.is_empty() {
             return self.send_watched(conn, message, gate);
         }
+        let gate = gate.max(self.led_by(slot));
         self.transmit_in_place((slot, side), Kind::Data, message.index, gate);
     }
 
-    /// The same where somebody counts messages or lies in wait for one, or a name has led anybody.
+    /// The same where somebody counts messages or lies in wait for one.
     #[inline(never)]
     fn send_watched(&mut self, conn: Conn, message: Slot, gate: EventId) {
         let (slot, side) = (conn.slot(), conn.side());
@@ -63,8 +67,7 @@ impl Core {
         {
             return self.meet_with(mishap, conn, (message, gate));
         }
-        let gate = if self.names.lead_nobody() { gate } else { gate.max(self.led_by(slot)) };
-        self.transmit((slot, side), Kind::Data, message.index, gate);
+        self.transmit((slot, side), Kind::Data, message.index, gate.max(self.led_by(slot)));
     }
 
     /// A message that somebody lay in wait for.
@@ -111,16 +114,14 @@ impl Core {
         let gate = gate.0 as u32; // EVENTS_PER_RUN_MAX fits
         let sequence = stream.sent;
         let segment = || Segment { gate, index, sequence, kind };
-        let clear = self.net.disturbances == 0 && stream.waiting.is_none();
-        if !clear || !(connection.established || kind != Kind::Data) {
+        let (is_limited, link) = (link.bandwidth_bytes_s != 0, stream.link);
+        let flows = stream.waiting.is_none() && (connection.established || kind != Kind::Data);
+        if !flows || self.net.disturbances != 0 && !self.is_spared(slot) {
             return self.transmit_through(end, segment(), latency);
         }
-        let at = if link.bandwidth_bytes_s == 0 {
-            connection.depart(from, self.now + latency)
-        } else {
-            let left = self.departure(end, &segment());
-            self.conns[slot].depart(from, left + latency)
-        };
+        let queues = is_limited && kind == Kind::Data;
+        let left = if queues { self.queue_for_wire(end, link, index) } else { self.now };
+        let at = self.conns[slot].depart(from, left + latency);
         let end = end_of(slot, other(from));
         self.schedule_in_place(at, Event::Segment { end, segment: segment() });
     }
@@ -145,7 +146,14 @@ impl Core {
         self.schedule_in_place(at, Event::Segment { end: end_of(slot, other(from)), segment });
     }
 
-    /// When a segment has left its host: messages queue for the wire.
+    /// When a message has left its host, over a link that nothing ails.
+    #[inline(never)]
+    fn queue_for_wire(&mut self, (slot, from): (usize, usize), link: u16, index: u32) -> SimTime {
+        let bytes = self.slabs.bytes(Slot { interface: self.conns[slot].interface, index });
+        self.serialize(link, self.path_of(slot, from), bytes.into())
+    }
+
+    /// The same for any segment, over any link.
     #[inline(never)]
     fn departure(&mut self, end: (usize, usize), segment: &Segment) -> SimTime {
         let (slot, from) = end;

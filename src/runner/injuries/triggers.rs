@@ -154,6 +154,9 @@ impl Injuries {
         world: &World,
         who: &Who<'_>,
     ) {
+        if !matches!(fact, Fact::RoleClaimed { .. } | Fact::RoleLost { .. } | Fact::Noted { .. }) {
+            return;
+        }
         for index in 0..self.states.len() {
             let Some(armed) = self.states[index].armed else { continue };
             let Some(when) = self.states[index].when(armed.edge) else { continue };

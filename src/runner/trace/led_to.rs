@@ -22,6 +22,10 @@ const LONG_AFTER: SimDuration = SimDuration::from_secs(60);
 /// What kind of process went through what.
 type Kind<'a> = (&'a str, &'static str, &'static str, Option<&'static str>);
 
+fn is_heard(step: &Step) -> bool {
+    step.message.is_some() || ["closed", "reset"].contains(&step.name)
+}
+
 impl Trace {
     /// From the first fault to the events that show the first violation, in order of time. Where no
     /// event shows it, something that should have happened did not: then all counts that did until
@@ -47,12 +51,11 @@ impl Trace {
             everyday.extend(self.repeated((last + A_WHILE, violation.at), EVERYDAY_AFTER));
         }
         let told_at = |at| fault <= at && at <= until;
-        let steps = self.steps.iter().filter(|step| told_at(step.at) && is_past(&step.event));
+        let steps = self.steps.iter().filter(|step| told_at(step.at));
         let unusual = steps.filter(|step| {
-            let is_heard = step.message.is_some() || ["closed", "reset"].contains(&step.name);
-            let is_heard = is_heard && step.at <= last + LONG_AFTER;
+            let is_heard = is_heard(step) && step.at <= last + LONG_AFTER;
             let is_news = is_heard && !everyday.contains(&self.kind_of(step));
-            violation.evidence.contains(&step.event) || is_news
+            (violation.evidence.contains(&step.event) || is_news) && is_past(&step.event)
         });
         let told = record.timeline.iter().filter(|line| {
             let here = told_at(line.at);
@@ -76,10 +79,12 @@ impl Trace {
         (&self.lanes[step.lane].role, step.kind, step.name, step.message.map(|(kind, _)| kind))
     }
 
-    /// What happened so often in a time.
+    /// What was heard so often in a time.
     fn repeated(&self, (from, to): (SimTime, SimTime), often: u32) -> BTreeSet<Kind<'_>> {
         let mut seen: BTreeMap<_, u32> = BTreeMap::new();
-        for step in self.steps.iter().filter(|step| from <= step.at && step.at < to) {
+        for step in
+            self.steps.iter().filter(|step| from <= step.at && step.at < to && is_heard(step))
+        {
             *seen.entry(self.kind_of(step)).or_default() += 1;
         }
         seen.into_iter().filter(|(_, times)| often <= *times).map(|(kind, _)| kind).collect()

@@ -165,8 +165,10 @@ pub struct Leg {
 impl Trace {
     /// An event by its number.
     pub fn step(&self, event: EventId) -> Option<&Step> {
-        let at = self.steps.partition_point(|step| step.event < event);
-        self.steps.get(at).filter(|step| step.event == event)
+        let at = |at: usize| self.steps.get(at).filter(|step| step.event == event);
+        // A whole trace has every number.
+        let guess = usize::try_from(event.0.checked_sub(self.steps.first()?.event.0)?).ok()?;
+        at(guess).or_else(|| at(self.steps.partition_point(|step| step.event < event)))
     }
 
     /// Busy lanes as they are drawn: who calls services, then whom they talk to, then whom those
