@@ -19,7 +19,6 @@ use hadr::runner::{Session, Watch};
 use hadr::scenario::Scenario;
 use hadr::systems::Registry;
 
-#[expect(dead_code, reason = "runs are opened here with different watches")]
 #[path = "parts/cases.rs"]
 mod cases;
 
@@ -100,6 +99,13 @@ fn main() {
         let session = Session::open(writers.clone(), registry.clone(), 0, Watch::default());
         session.expect("it can be built")
     });
+    // Events should cost the same, however many requests wait for a silent host.
+    for rate in [20, 200, 1_000] {
+        let sets = [format!("workload.0.rate={rate}/s"), "fault.0.kind=power-loss".to_string()];
+        measure(&format!("its host is lost, {rate} writes/s"), 300, || {
+            cases::open("nn-process-kill", &sets)
+        });
+    }
     measure("at-rest", 3_600, || open("at-rest", Watch::default()));
     measure("at-rest, everything carried out", 3_600, || {
         let mut session = open("at-rest", Watch::default());

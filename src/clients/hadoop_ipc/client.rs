@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 
 use super::connection::{Connection, Step};
 use super::policy::ConnectionKey;
-use super::wire::{Attempt, CallId, CallOutcome, ClientId, Completion, RpcInterface};
+use super::wire::{Attempt, CallId, CallOutcome, ClientId, Completion, LocalFailure, RpcInterface};
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Tag};
@@ -58,7 +58,9 @@ pub struct IpcClient<P: RpcInterface> {
     client: Option<ClientId>,
     calls: u32,
     serials: u64,
-    connections: Vec<Connection<P>>,
+    /// By serial. In an outage there are hundreds, and the oldest end first.
+    #[expect(clippy::vec_box, reason = "those behind one that ends move up")]
+    connections: Vec<Box<Connection<P>>>,
     completions: VecDeque<Completion<P>>,
 }
 
@@ -114,9 +116,9 @@ impl<P: RpcInterface> IpcClient<P> {
             // A restarted process is another client: its calls are not repeats of earlier ones.
             ClientId(ctx.dice(CLIENT_ID, u64::from(ctx.starts())).first())
         });
-        let index = self.connections.iter().position(|c| c.key == key).unwrap_or_else(|| {
+        let index = self.connections.iter().rposition(|c| c.key == key).unwrap_or_else(|| {
             self.serials += 1;
-            self.connections.push(Connection::new(key, self.serials, self.tag_base));
+            self.connections.push(Box::new(Connection::new(key, self.serials, self.tag_base)));
             self.connections.len() - 1
         });
         let step = self.connections[index].add(client, attempt, request, ctx);
@@ -148,7 +150,10 @@ impl<P: RpcInterface> IpcClient<P> {
     /// A connection's input. False: it is none of this client's, or no longer: its owner discards a
     /// message that nobody takes.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
-        let Some(index) = self.connections.iter().position(|c| c.conn == Some(conn)) else {
+        if matches!(event, ConnEvent::Message(slot) if !ctx.is::<P>(slot)) {
+            return false;
+        }
+        let Some(index) = self.connections.iter().rposition(|c| c.conn == Some(conn)) else {
             return false;
         };
         let step = self.connections[index].on_event(event, &mut self.completions, ctx);
@@ -159,7 +164,7 @@ impl<P: RpcInterface> IpcClient<P> {
     /// A timer's input. False: it is none of this client's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let Some(kind) = self.kind_of(tag) else { return false };
-        if let Some(index) = self.connections.iter().position(|c| c.serial == tag.arg) {
+        if let Ok(index) = self.connections.binary_search_by_key(&tag.arg, |c| c.serial) {
             let step = self.connections[index].on_timer(kind, ctx);
             self.after(index, step, ctx);
         }
@@ -181,27 +186,31 @@ impl<P: RpcInterface> IpcClient<P> {
         TimerKind::ALL.into_iter().find(|kind| kind.offset() == offset)
     }
 
+    #[inline]
     fn after(&mut self, index: usize, step: Step, ctx: &mut Ctx<'_>) {
         match step {
             Step::Goes => {}
-            Step::Ended { failure, calls } => {
-                let ended = self.connections.remove(index);
-                let server = ended.key.server.process;
-                self.completions.extend(calls.into_iter().map(|call| Completion {
-                    call,
-                    server,
-                    outcome: CallOutcome::Failed(failure),
-                }));
-                // Callers that queued behind the connect go on alone, one after another.
-                if !ended.queue.is_empty() {
-                    self.serials += 1;
-                    let next = ended.succeeded_by(self.serials, ctx);
-                    self.connections.push(next);
-                }
-            }
+            Step::Ended { failure, calls } => self.fail(index, failure, calls, ctx),
             Step::ClosedIdle => {
                 self.connections.remove(index);
             }
+        }
+    }
+
+    #[inline(never)]
+    fn fail(&mut self, index: usize, failure: LocalFailure, calls: Vec<CallId>, ctx: &mut Ctx<'_>) {
+        let ended = self.connections.remove(index);
+        let server = ended.key.server.process;
+        self.completions.extend(calls.into_iter().map(|call| Completion {
+            call,
+            server,
+            outcome: CallOutcome::Failed(failure),
+        }));
+        // Callers that queued behind the connect go on alone, one after another.
+        if !ended.queue.is_empty() {
+            self.serials += 1;
+            let next = ended.succeeded_by(self.serials, ctx);
+            self.connections.push(Box::new(next));
         }
     }
 }

@@ -7,6 +7,7 @@
 use std::collections::VecDeque;
 
 use super::client::TimerKind;
+use super::line::Line;
 use super::policy::ConnectionKey;
 use super::wire::{
     Attempt, CallId, CallOutcome, ClientId, Completion, LocalFailure, Rpc, RpcInterface,
@@ -74,10 +75,10 @@ pub(super) struct Connection<P: RpcInterface> {
     pub(super) key: ConnectionKey,
     pub(super) serial: u64,
     pub(super) conn: Option<Conn>,
-    pub(super) queue: VecDeque<Caller<P>>,
+    pub(super) queue: Line<Caller<P>>,
     tag_base: u32,
     state: State,
-    open: Vec<Open>,
+    open: VecDeque<Open>,
     /// Calls come with the rounds of its owner.
     pub(super) each_round: bool,
 }
@@ -88,10 +89,10 @@ impl<P: RpcInterface> Connection<P> {
             key,
             serial,
             conn: None,
-            queue: VecDeque::new(),
+            queue: Line::new(),
             tag_base,
             state: State::New,
-            open: Vec::new(),
+            open: VecDeque::new(),
             each_round: false,
         }
     }
@@ -101,7 +102,7 @@ impl<P: RpcInterface> Connection<P> {
     /// In the order of arrival, old calls would keep everybody at a dead server for hours.
     pub(super) fn succeeded_by(self, serial: u64, ctx: &mut Ctx<'_>) -> Connection<P> {
         let mut next = Connection::new(self.key, serial, self.tag_base);
-        next.queue = self.queue.into_iter().rev().collect();
+        next.queue = self.queue.turned();
         next.connect(0, 0, ctx);
         next
     }
@@ -149,10 +150,9 @@ impl<P: RpcInterface> Connection<P> {
         for open in self.open.iter_mut().filter(|open| open.call == call) {
             open.abandoned = true;
         }
-        let Some(place) = self.queue.iter().position(|caller| caller.attempt.call == call) else {
+        let Some(place) = self.queue.remove(|caller| caller.attempt.call == call) else {
             return Step::Goes;
         };
-        self.queue.remove(place);
         let State::Connecting { timer, .. } = self.state else { return Step::Goes };
         if place > 0 {
             return Step::Goes;
@@ -197,7 +197,7 @@ impl<P: RpcInterface> Connection<P> {
                     due: since,
                     ended: None,
                 };
-                for caller in std::mem::take(&mut self.queue) {
+                while let Some(caller) = self.queue.pop_front() {
                     self.send(caller, ctx);
                 }
                 self.watch(reader, ctx);
@@ -293,7 +293,7 @@ impl<P: RpcInterface> Connection<P> {
         let Caller { client, attempt, request } = caller;
         let conn = self.conn.expect("an open connection has a socket");
         ctx.send::<P>(conn, Rpc::Request { client, attempt, request });
-        self.open.push(Open { call: attempt.call, abandoned: false });
+        self.open.push_back(Open { call: attempt.call, abandoned: false });
     }
 
     fn on_message(
@@ -305,7 +305,7 @@ impl<P: RpcInterface> Connection<P> {
     ) {
         let Rpc::Response { call, result } = message else { unreachable!("servers only answer") };
         if let Some(place) = self.open.iter().position(|open| open.call == call)
-            && !self.open.remove(place).abandoned
+            && self.open.remove(place).is_some_and(|open| !open.abandoned)
         {
             let outcome = match result {
                 Ok(response) => CallOutcome::Reply(response),

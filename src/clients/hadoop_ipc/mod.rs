@@ -6,6 +6,7 @@
 
 pub mod client;
 mod connection;
+mod line;
 pub mod policy;
 pub mod server;
 #[cfg(test)]

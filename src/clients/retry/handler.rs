@@ -126,7 +126,8 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
             next: RetryAction::Fail,
             maybe_executed: false,
         };
-        self.attempt(call, invocation, ctx);
+        self.calls.insert(call, invocation);
+        self.attempt(call, ctx);
         self.drain(ctx);
         call
     }
@@ -164,7 +165,8 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
     }
 
     /// `invokeOnce`: to the current server, or to several at once.
-    fn attempt(&mut self, call: CallId, mut invocation: Invocation<P>, ctx: &mut Ctx<'_>) {
+    fn attempt(&mut self, call: CallId, ctx: &mut Ctx<'_>) {
+        let invocation = self.calls.get_mut(&call).expect("a call is known until it ends");
         let proxy = self.proxies.get_mut(&invocation.proxy).expect("a proxy outlives its calls");
         invocation.remembered = proxy.provider.failover_count();
         invocation.failures.clear();
@@ -172,7 +174,7 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
         invocation.awaited = targets.len();
         if targets.is_empty() {
             let failure = Failure::Remote(RemoteException::Other("No valid proxies left"));
-            return self.finish(call, Err(failure), invocation.maybe_executed);
+            return self.finish(call, Err(failure));
         }
         let attempt = Attempt { call, retry: invocation.counters.retries };
         for target in targets.iter() {
@@ -183,18 +185,19 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
             let key = ConnectionKey { server: proxy.servers[target], user, policy };
             self.ipc.repeat(key, attempt, invocation.request.clone(), ctx);
         }
-        self.calls.insert(call, invocation);
     }
 
+    #[inline]
     fn drain(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(completion) = self.ipc.completed() {
             self.on_completion(completion, ctx);
         }
     }
 
+    #[inline(never)] // most inputs complete nothing
     fn on_completion(&mut self, completion: Completion<P>, ctx: &mut Ctx<'_>) {
         let Completion { call, server, outcome } = completion;
-        let mut invocation = self.calls.remove(&call).expect("a call completes while it is known");
+        let invocation = self.calls.get_mut(&call).expect("a call completes while it is known");
         let proxy = self.proxies.get_mut(&invocation.proxy).expect("a proxy outlives its calls");
         let at = proxy.servers.iter().position(|address| address.process == server);
         proxy
@@ -206,7 +209,7 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
                 if invocation.awaited > 0 {
                     self.ipc.abandon(call, ctx); // the slower servers of a hedged call
                 }
-                return self.finish(call, Ok(response), invocation.maybe_executed);
+                return self.finish(call, Ok(response));
             }
             CallOutcome::Remote(exception) => Failure::Remote(exception),
             CallOutcome::Failed(local) => {
@@ -216,7 +219,6 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
         };
         invocation.failures.push(failure);
         if invocation.awaited > 0 {
-            self.calls.insert(call, invocation);
             return;
         }
         let counters = invocation.counters;
@@ -225,10 +227,9 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
             proxy.retry.decide_many(&invocation.failures, counters, invocation.class, word);
         let (RetryAction::Retry { delay } | RetryAction::FailoverAndRetry { delay }) = action
         else {
-            return self.finish(call, Err(failure), invocation.maybe_executed);
+            return self.finish(call, Err(failure));
         };
         invocation.next = action;
-        self.calls.insert(call, invocation);
         if delay.is_zero() {
             self.on_slept(u64::from(call.0), ctx);
         } else {
@@ -239,16 +240,17 @@ impl<P: RpcInterface> RetryInvocationHandler<P> {
     /// The thread has slept and fails over, unless another thread did meanwhile.
     fn on_slept(&mut self, call: u64, ctx: &mut Ctx<'_>) {
         let call = CallId(u32::try_from(call).expect("armed with a call id"));
-        let mut invocation = self.calls.remove(&call).expect("a sleeping call is known");
+        let invocation = self.calls.get_mut(&call).expect("a sleeping call is known");
         let proxy = self.proxies.get_mut(&invocation.proxy).expect("a proxy outlives its calls");
         if let RetryAction::FailoverAndRetry { .. } = invocation.next {
             proxy.provider.fail_over(invocation.remembered);
         }
         invocation.counters = invocation.counters.after(invocation.next);
-        self.attempt(call, invocation, ctx);
+        self.attempt(call, ctx);
     }
 
-    fn finish(&mut self, call: CallId, result: Result<P::Response, Failure>, maybe_executed: bool) {
+    fn finish(&mut self, call: CallId, result: Result<P::Response, Failure>) {
+        let Invocation { maybe_executed, .. } = self.calls.remove(&call).expect("a call ends once");
         self.finished.push_back(Finished { call, result, maybe_executed });
     }
 }

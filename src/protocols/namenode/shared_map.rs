@@ -39,10 +39,16 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
 
     /// The chunk that holds `key`, or would.
     fn chunk_of(&self, key: K) -> usize {
+        if self.chunks.last().is_some_and(|(first, _)| *first <= key) {
+            return self.chunks.len() - 1; // most keys count up, and the newest are asked for
+        }
         self.chunks.partition_point(|(first, _)| *first <= key).saturating_sub(1)
     }
 
     fn place_in(chunk: &[(K, V)], key: K) -> Result<usize, usize> {
+        if chunk.last().is_some_and(|last| last.0 < key) {
+            return Err(chunk.len());
+        }
         chunk.binary_search_by(|entry| entry.0.cmp(&key))
     }
 

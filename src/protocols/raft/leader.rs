@@ -183,6 +183,10 @@ impl<C: Clone> Replica<C> {
     /// `AdvanceQueueWatermark`: what a majority has is safe, and what comes before it.
     fn counts_copies(&mut self, now: Monotonic, out: &mut Effects<C>) {
         let Some(leading) = &self.leading else { return };
+        let received = leading.peers.iter().map(|peer| peer.received.index);
+        if received.fold(leading.logged.index, u64::max) <= self.committed {
+            return; // as after most heartbeats
+        }
         let config = self.config();
         let fine = leading
             .peers

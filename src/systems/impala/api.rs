@@ -15,6 +15,7 @@ use crate::protocols::gossip::phi;
 use crate::protocols::gossip::swim::{self, Packet};
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableName};
 
+pub use super::table_names::TableNames;
 pub use super::topic::{Delta, Known};
 
 /// `state_store_port`
@@ -479,7 +480,7 @@ pub enum CatalogMessage {
     /// What the Metastore said, now or before; and since which reset the catalogd knows things.
     Done(u64, HmsResponse),
     /// The names; none: of a database that was there before the run.
-    Tables(u64, Option<Arc<BTreeSet<u32>>>),
+    Tables(u64, Option<TableNames>),
     /// The catalogd is a standby.
     InStandbyMode,
     /// No Metastore answered.

@@ -7,13 +7,13 @@
 //! `use_local_catalog`, stock since 5.0.
 //! Left out: the size of the cache; partitions, which are fetched one by one.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
+use std::collections::{BTreeMap, VecDeque};
 
 use super::api::{CatalogMessage, Delta, Statement};
 use super::catalog::{Catalogd, Needs, Planned};
 use super::catalog_calls::For;
 use super::files::Asked;
+use super::table_names::TableNames;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::{Monotonic, SimDuration};
@@ -65,7 +65,7 @@ pub(super) struct LocalCatalog {
     attempts: u64,
     /// Since which reset the catalogd knows what is kept here.
     reset: u64,
-    names: BTreeMap<u32, Kept<Option<Arc<BTreeSet<u32>>>>>,
+    names: BTreeMap<u32, Kept<Option<TableNames>>>,
     tables: BTreeMap<TableName, Kept<u64>>,
     fetches: BTreeMap<u64, Fetch>,
     paused: BTreeMap<u64, Plan>,
@@ -117,7 +117,7 @@ impl LocalCatalog {
             None => Piece::Names(table.database),
             Some(names) => {
                 names.used = now;
-                let has = |names: &Arc<BTreeSet<u32>>| names.contains(&table.table);
+                let has = |names: &TableNames| names.contains(table.table);
                 if !names.content.as_ref().is_none_or(has) {
                     return self.planned.push_back((asked, statement, Ok(None)));
                 }

@@ -27,5 +27,6 @@ mod session;
 mod statestored;
 mod subscriber;
 pub mod system;
+mod table_names;
 mod threads;
 mod topic;

@@ -106,6 +106,8 @@ pub(super) struct Balancer<I: Interface> {
     question: Option<Question<I>>,
     servers: Vec<Server>,
     sessions: BTreeMap<u64, Session<I>>,
+    /// Their numbers, by either connection.
+    by_conn: BTreeMap<Conn, u64>,
     last: u64,
     next: usize,
     /// Operators who are connected, and whether one of them has put all servers aside.
@@ -123,6 +125,7 @@ impl<I: Interface> Balancer<I> {
             question,
             servers,
             sessions: BTreeMap::new(),
+            by_conn: BTreeMap::new(),
             last: 0,
             next: 0,
             operators: BTreeSet::new(),
@@ -198,7 +201,9 @@ impl<I: Interface> Balancer<I> {
     fn connect(&mut self, session: u64, ctx: &mut Ctx<'_>) {
         let Some(at) = self.sessions.get_mut(&session) else { return };
         at.attempts += 1;
-        at.other = Some(ctx.connect::<I>(self.options.servers[at.server], self.options.port));
+        let other = ctx.connect::<I>(self.options.servers[at.server], self.options.port);
+        at.other = Some(other);
+        self.by_conn.insert(other, session);
         at.limit = ctx.arm(self.options.connect_max, Tag::with(CONNECT_OVER, session));
     }
 
@@ -206,7 +211,9 @@ impl<I: Interface> Balancer<I> {
     fn fails(&mut self, session: u64, has_waited: bool, ctx: &mut Ctx<'_>) {
         let Some(at) = self.sessions.get_mut(&session) else { return };
         ctx.cancel(at.limit);
-        at.other = None;
+        if let Some(other) = at.other.take() {
+            self.by_conn.remove(&other);
+        }
         if self.options.retries < at.attempts {
             return self.end(session, ctx);
         }
@@ -238,9 +245,9 @@ impl<I: Interface> Balancer<I> {
     fn end(&mut self, session: u64, ctx: &mut Ctx<'_>) {
         let Some(at) = self.sessions.remove(&session) else { return };
         ctx.cancel(at.limit);
-        ctx.close(at.client);
-        if let Some(other) = at.other {
-            ctx.close(other);
+        for conn in [at.client].into_iter().chain(at.other) {
+            self.by_conn.remove(&conn);
+            ctx.close(conn);
         }
     }
 
@@ -296,17 +303,17 @@ impl<I: Interface> Balancer<I> {
                 held: Vec::new(),
             };
             self.sessions.insert(self.last, session);
+            self.by_conn.insert(conn, self.last);
             return self.connect(self.last, ctx);
         }
-        let mut sessions = self.sessions.iter_mut();
-        let known = sessions.find(|(_, at)| at.client == conn || at.other == Some(conn));
-        let Some((session, at)) = known else {
+        let Some(&session) = self.by_conn.get(&conn) else {
             if let ConnEvent::Message(slot) = event {
                 ctx.discard(slot);
             }
             return;
         };
-        let (session, is_client) = (*session, at.client == conn);
+        let at = self.sessions.get_mut(&session).expect("its connections end with it");
+        let is_client = at.client == conn;
         match event {
             ConnEvent::Message(slot) => {
                 let message = ctx.take::<I>(slot);

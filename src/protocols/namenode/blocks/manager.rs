@@ -335,12 +335,14 @@ impl BlockManager {
     }
 
     fn set(&mut self, id: BlockId, replica: Replica) {
-        let mut replicas = self.replicas.get(id).cloned().unwrap_or_default();
+        let Some(replicas) = self.replicas.get_mut(id) else {
+            self.replicas.insert(id, vec![replica]);
+            return;
+        };
         match replicas.iter_mut().find(|known| known.at == replica.at) {
             Some(known) => *known = replica,
             None => replicas.push(replica),
         }
-        self.replicas.insert(id, replicas);
     }
 
     /// `checkReplicaCorrupt`.

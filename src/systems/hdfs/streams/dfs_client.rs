@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::input::{Found, Handle, InputStream, Wanted};
+use super::open::{OpenStreams, Stream};
 use super::output::OutputStream;
 use super::peer_cache::PeerCache;
 use super::{Namenodes, PAUSE, SILENCE, StreamOptions, tag_name};
@@ -31,12 +32,6 @@ const CALLS: u32 = 0x110;
 const RENEW: u32 = 0x102;
 const RENEW_AFTER: SimDuration = SimDuration::from_secs(30);
 
-#[derive(Clone, Debug)]
-enum Stream {
-    Output(OutputStream),
-    Input(InputStream),
-}
-
 /// What is over.
 #[derive(Clone, Debug)]
 pub enum Ended {
@@ -53,7 +48,7 @@ pub struct DfsClient {
     source: Option<ClientOptions>,
     stream_options: Arc<StreamOptions>,
     calls: RetryInvocationHandler<ClientNamenode>,
-    open: BTreeMap<u64, Stream>,
+    open: OpenStreams,
     /// Of each file system.
     renewals: [Option<CallId>; 2],
     /// File systems that are closed after one call, and the last one that was made.
@@ -72,7 +67,7 @@ impl DfsClient {
             source: None,
             stream_options: Arc::new(stream_options),
             calls: RetryInvocationHandler::new(CALLS),
-            open: BTreeMap::new(),
+            open: OpenStreams::default(),
             renewals: [None; 2],
             brief: BTreeMap::new(),
             last: SOURCE,
@@ -194,15 +189,16 @@ impl DfsClient {
     /// An event of a connection. `false`: it is not one of these.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: FILE_SYSTEM };
-        let is_mine = namenodes.calls.on_connection(conn, event, ctx)
-            || self.open.values_mut().any(|stream| match stream {
-                Stream::Output(stream) => stream.on_connection((conn, event), namenodes, ctx),
-                Stream::Input(stream) => stream.on_connection((conn, event), &mut self.peers, ctx),
+        if let Some(key) = self.open.talking_over(conn) {
+            self.open.step(key, |stream| match stream {
+                Stream::Output(stream) => stream.on_connection(event, namenodes, ctx),
+                Stream::Input(stream) => stream.on_connection(event, &mut self.peers, ctx),
             });
-        if !is_mine {
+        } else if !self.calls.on_connection(conn, event, ctx) {
             self.peers.forget(conn);
+            return false;
         }
-        is_mine
+        true
     }
 
     /// `false`: the timer is not one of these.
@@ -210,7 +206,7 @@ impl DfsClient {
         match tag.kind {
             RENEW => {
                 for (renewal, proxy) in self.renewals.iter_mut().zip([FILE_SYSTEM, SOURCE]) {
-                    let is_open = self.open.values().any(|stream| match stream {
+                    let is_open = self.open.iter().any(|stream| match stream {
                         Stream::Output(stream) => stream.file_system() == proxy,
                         Stream::Input(_) => false,
                     });
@@ -225,15 +221,12 @@ impl DfsClient {
             SILENCE | PAUSE => {
                 let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: FILE_SYSTEM };
                 let is_pause = tag.kind == PAUSE;
-                match self.open.get_mut(&tag.arg) {
-                    Some(Stream::Output(stream)) if is_pause => {
-                        stream.on_pause_over(namenodes, ctx);
-                    }
-                    Some(Stream::Input(stream)) if is_pause => stream.on_pause_over(namenodes, ctx),
-                    Some(Stream::Output(stream)) => stream.on_silence(namenodes, ctx),
-                    Some(Stream::Input(stream)) => stream.on_silence(&mut self.peers, ctx),
-                    None => {}
-                }
+                self.open.step(tag.arg, |stream| match stream {
+                    Stream::Output(stream) if is_pause => stream.on_pause_over(namenodes, ctx),
+                    Stream::Input(stream) if is_pause => stream.on_pause_over(namenodes, ctx),
+                    Stream::Output(stream) => stream.on_silence(namenodes, ctx),
+                    Stream::Input(stream) => stream.on_silence(&mut self.peers, ctx),
+                });
             }
             _ => return self.calls.on_timer(tag, ctx),
         }
@@ -246,25 +239,20 @@ impl DfsClient {
             let (call, result) = (finished.call, finished.result);
             self.brief.remove(&call).into_iter().for_each(|proxy| self.calls.close(proxy));
             let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: FILE_SYSTEM };
-            let is_a_streams = self.open.values_mut().any(|stream| match stream {
-                Stream::Output(stream) => stream.on_called(call, &result, namenodes, ctx),
-                Stream::Input(stream) => stream.on_called(call, &result, &mut self.peers, ctx),
-            });
             let renewal = self.renewals.iter_mut().find(|renewal| **renewal == Some(call));
             if let Some(renewal) = renewal {
                 *renewal = None;
-            } else if !is_a_streams {
+            } else if let Some(key) = self.open.calling(call) {
+                self.open.step(key, |stream| match stream {
+                    Stream::Output(stream) => stream.on_called(&result, namenodes, ctx),
+                    Stream::Input(stream) => stream.on_called(&result, &mut self.peers, ctx),
+                });
+            } else {
                 return Some(Ended::Call(call, result));
             }
         }
-        let (key, found) = self.open.iter().find_map(|(key, stream)| {
-            let found = match stream {
-                Stream::Output(stream) => stream.ended(),
-                Stream::Input(stream) => stream.ended(),
-            };
-            Some((*key, found?))
-        })?;
-        if let Some(Stream::Input(stream)) = self.open.remove(&key)
+        let (key, found, stream) = self.open.take_ended()?;
+        if let Stream::Input(stream) = *stream
             && let Some(handles) = &mut self.handles
         {
             let (path, handle) = stream.into_handle();

@@ -153,17 +153,18 @@ impl InputStream {
         self.ended = Some(found);
     }
 
-    /// A call has ended. `false`: it is not this stream's.
+    /// Its call to the NameNodes, and its connection to a DataNode.
+    pub(super) const fn awaits(&self) -> (Option<CallId>, Option<Conn>) {
+        (self.call, self.peer.conn())
+    }
+
+    /// Its call has ended.
     pub(super) fn on_called(
         &mut self,
-        call: CallId,
         result: &Result<ClientResponse, Failure>,
         cache: &mut PeerCache,
         ctx: &mut Ctx<'_>,
-    ) -> bool {
-        if self.call != Some(call) {
-            return false;
-        }
+    ) {
         self.call = None;
         match result {
             Ok(ClientResponse::Locations(Some(blocks))) if !blocks.is_empty() => {
@@ -173,7 +174,6 @@ impl InputStream {
             Ok(ClientResponse::Locations(_)) => self.end(Found::Absent, ctx),
             Ok(_) | Err(_) => self.end(Found::Unknown, ctx),
         }
-        true
     }
 
     /// `chooseDataNode`.
@@ -229,15 +229,14 @@ impl InputStream {
         }
     }
 
-    /// An event of a connection. `false`: it is not this stream's.
+    /// An event of its connection.
     pub(super) fn on_connection(
         &mut self,
-        (conn, event): (Conn, ConnEvent),
+        event: ConnEvent,
         cache: &mut PeerCache,
         ctx: &mut Ctx<'_>,
-    ) -> bool {
-        let Some(heard) = self.peer.hear(conn, event, ctx) else { return false };
-        match heard {
+    ) {
+        match self.peer.hear(event, ctx) {
             Heard::Connected => self.ask(ctx),
             Heard::Said(slot) => match ctx.take::<DataTransfer>(slot) {
                 Data::Content { bytes, more: true, .. } => {
@@ -256,7 +255,6 @@ impl InputStream {
             Heard::Lost => self.fails(cache, ctx),
             Heard::Nothing => {}
         }
-        true
     }
 
     fn has_read(&mut self, content: ContentHash, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {

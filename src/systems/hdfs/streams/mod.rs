@@ -8,6 +8,7 @@
 
 mod dfs_client;
 mod input;
+mod open;
 mod options;
 mod output;
 mod peer;

@@ -164,21 +164,22 @@ impl OutputStream {
         self.ask(State::Completing, request, namenodes, ctx);
     }
 
-    /// A call has ended. `false`: it is not this stream's.
+    /// Its call to the NameNodes, and its connection to a DataNode.
+    pub(super) const fn awaits(&self) -> (Option<CallId>, Option<Conn>) {
+        (self.call, self.peer.conn())
+    }
+
+    /// Its call has ended.
     pub(super) fn on_called(
         &mut self,
-        call: CallId,
         result: &Result<ClientResponse, Failure>,
         namenodes: &mut Namenodes<'_>,
         ctx: &mut Ctx<'_>,
-    ) -> bool {
-        if self.call != Some(call) {
-            return false;
-        }
+    ) {
         self.call = None;
         if *result == Err(Failure::Remote(RemoteException::Other(NOT_REPLICATED_YET))) {
             self.pause(ctx);
-            return true;
+            return;
         }
         let Ok(response) = result else {
             self.end(false, ctx);
@@ -186,7 +187,7 @@ impl OutputStream {
             if self.state == State::Creating && *result == taken {
                 self.ended = Some(Found::Absent);
             }
-            return true;
+            return;
         };
         match (self.state, response) {
             (State::Creating | State::Abandoning, _) => self.allocate(namenodes, ctx),
@@ -217,7 +218,6 @@ impl OutputStream {
             (State::Completing, _) => self.pause(ctx),
             _ => self.end(false, ctx),
         }
-        true
     }
 
     /// `completeFile`, `addBlock`: the last block has too few copies yet.
@@ -256,15 +256,14 @@ impl OutputStream {
         self.peer.connect(first, self.options.patience(self.nodes.len()), ctx);
     }
 
-    /// An event of a connection. `false`: it is not this stream's.
+    /// An event of its connection.
     pub(super) fn on_connection(
         &mut self,
-        (conn, event): (Conn, ConnEvent),
+        event: ConnEvent,
         namenodes: &mut Namenodes<'_>,
         ctx: &mut Ctx<'_>,
-    ) -> bool {
-        let Some(heard) = self.peer.hear(conn, event, ctx) else { return false };
-        match heard {
+    ) {
+        match self.peer.hear(event, ctx) {
             Heard::Connected => self.greet(ctx),
             Heard::Said(slot) => match ctx.take::<DataTransfer>(slot) {
                 Data::SetUp { bad: None } => self.is_set_up(namenodes, ctx),
@@ -279,7 +278,6 @@ impl OutputStream {
             Heard::Lost => self.fails(None, namenodes, ctx),
             Heard::Nothing => {}
         }
-        true
     }
 
     fn greet(&self, ctx: &mut Ctx<'_>) {

@@ -74,15 +74,13 @@ impl Peer {
         }
     }
 
-    /// None: the connection is not this one.
-    pub(super) fn hear(
-        &mut self,
-        conn: Conn,
-        event: ConnEvent,
-        ctx: &mut Ctx<'_>,
-    ) -> Option<Heard> {
-        self.conn.filter(|own| *own == conn)?;
-        Some(match event {
+    pub(super) const fn conn(&self) -> Option<Conn> {
+        self.conn
+    }
+
+    /// An event of its connection.
+    pub(super) fn hear(&mut self, event: ConnEvent, ctx: &mut Ctx<'_>) -> Heard {
+        match event {
             ConnEvent::Connected => {
                 self.wait(ctx);
                 Heard::Connected
@@ -97,7 +95,7 @@ impl Peer {
             | ConnEvent::Reset
             | ConnEvent::Closed => Heard::Lost,
             ConnEvent::Accepted { .. } | ConnEvent::Drained => Heard::Nothing,
-        })
+        }
     }
 
     pub(super) fn close(&mut self, ctx: &mut Ctx<'_>) {

@@ -6,8 +6,8 @@
 //! `CatalogOpExecutor.addTableIfNotRemovedLater`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
+use super::super::table_names::TableNames;
 use super::super::topic::{Known, Topic};
 use crate::systems::hms::api::TableName;
 
@@ -15,7 +15,7 @@ use crate::systems::hms::api::TableName;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Metadata {
     /// Names of tables by database, without the stock ones.
-    names: BTreeMap<u32, Arc<BTreeSet<u32>>>,
+    names: BTreeMap<u32, TableNames>,
     /// Definitions of those that somebody has needed.
     loaded: BTreeMap<TableName, u64>,
     /// Own changes whose events are still to come.
@@ -33,18 +33,18 @@ impl Metadata {
     }
 
     fn insert(&mut self, name: TableName) {
-        Arc::make_mut(self.names.entry(name.database).or_default()).insert(name.table);
+        self.names.entry(name.database).or_default().insert(name.table);
     }
 
     /// The names of a database's tables; none: it was there before the run.
-    pub(super) fn names(&self, database: u32) -> Option<Arc<BTreeSet<u32>>> {
+    pub(super) fn names(&self, database: u32) -> Option<TableNames> {
         let names = || self.names.get(&database).cloned().unwrap_or_default();
         (database < TableName::STOCK).then(names)
     }
 
     pub(super) fn has(&self, name: TableName) -> bool {
         let names = self.names.get(&name.database);
-        TableName::STOCK <= name.database || names.is_some_and(|names| names.contains(&name.table))
+        TableName::STOCK <= name.database || names.is_some_and(|names| names.contains(name.table))
     }
 
     pub(super) fn definition(&self, name: TableName) -> Option<u64> {
@@ -54,7 +54,7 @@ impl Metadata {
     /// All that it knows.
     pub(super) fn publish(&self, topic: &mut Topic) {
         for (&database, tables) in &self.names {
-            for &table in tables.iter() {
+            for table in tables.iter() {
                 topic.publish((TableName { database, table }, Known::Name), 0);
             }
         }
@@ -72,7 +72,7 @@ impl Metadata {
             None => {
                 self.loaded.remove(&name);
                 if let Some(names) = self.names.get_mut(&name.database) {
-                    Arc::make_mut(names).remove(&name.table);
+                    names.remove(name.table);
                 }
             }
         }

@@ -91,6 +91,8 @@ pub struct ZooKeeperServer {
     spans_drawn: u64,
     /// What the protocol hears when the present input is done with.
     follow_ups: VecDeque<zab::Input<DataTree>>,
+    /// Empty between two steps: room for what the protocol asks.
+    outbox: Outbox<zab::Effect<DataTree>>,
 }
 
 impl ZooKeeperServer {
@@ -109,6 +111,7 @@ impl ZooKeeperServer {
             led_from: Zxid::default(),
             spans_drawn: 0,
             follow_ups: VecDeque::new(),
+            outbox: Outbox::default(),
             options: Arc::new(options),
         }
     }
@@ -149,7 +152,7 @@ impl ZooKeeperServer {
         self.clients.next_session = SessionId::first(server, boot_ms);
         peer.set_roll_after(self.roll_after(ctx));
         ctx.listen::<ElectionPort>(ELECTION_PORT);
-        let mut out = Outbox::default();
+        let mut out = std::mem::take(&mut self.outbox);
         peer.start(&mut out);
         self.peer = Some(Box::new(peer));
         self.tell_held(ctx);
@@ -168,7 +171,7 @@ impl ZooKeeperServer {
     fn run(&mut self, input: zab::Input<DataTree>, ctx: &mut Ctx<'_>) {
         self.disk.under(self.term()); // before a role may end in this step
         let Some(peer) = &mut self.peer else { return };
-        let mut out = Outbox::default();
+        let mut out = std::mem::take(&mut self.outbox);
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
         peer.begin(files.ctx.now().monotonic, input, &files, &mut out);
         self.perform(out, ctx);
@@ -178,7 +181,7 @@ impl ZooKeeperServer {
     /// The next transaction, and what it lets through.
     fn go_on(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let Some(peer) = &mut self.peer else { return false };
-        let mut out = Outbox::default();
+        let mut out = std::mem::take(&mut self.outbox);
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
         let goes_on = peer.go_on(files.ctx.now().monotonic, &files, &mut out);
         self.perform(out, ctx);
@@ -192,7 +195,9 @@ impl ZooKeeperServer {
     }
 
     fn arm(&mut self, timer: zab::Timer, span: SimDuration, ctx: &mut Ctx<'_>) {
-        self.disarm(timer, ctx);
+        if let Some(armed) = self.timers.get_mut(&timer) {
+            ctx.cancel(*armed);
+        }
         let armed = match timer {
             zab::Timer::Poll => ctx.arm(span, Tag::new(kind::POLL)),
             zab::Timer::Leader => ctx.arm(span, Tag::new(kind::LEADER_WAIT)),

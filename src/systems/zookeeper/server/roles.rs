@@ -51,13 +51,14 @@ impl ZooKeeperServer {
         Term(epoch.map_or(0, |epoch| u64::from(epoch.0)))
     }
 
-    pub(super) fn perform(&mut self, out: Outbox<Effect<DataTree>>, ctx: &mut Ctx<'_>) {
-        for name in out.broken {
+    pub(super) fn perform(&mut self, mut out: Outbox<Effect<DataTree>>, ctx: &mut Ctx<'_>) {
+        for name in out.broken.drain(..) {
             ctx.invariant(name, false);
         }
-        for effect in out.effects {
+        for effect in out.effects.drain(..) {
             self.carry_out(effect, ctx);
         }
+        self.outbox = out;
     }
 
     fn carry_out(&mut self, effect: Effect<DataTree>, ctx: &mut Ctx<'_>) {
