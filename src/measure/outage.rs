@@ -29,6 +29,7 @@
 //! Modelled on: hyperfine's distrust of its own numbers.
 
 mod halts;
+mod union;
 
 use std::collections::BTreeSet;
 
@@ -101,8 +102,6 @@ pub struct Outage {
 
 /// The noticeable delay is settled by the first fault, or when so many slow requests wait for it.
 const UNSETTLED_MAX: usize = 65_536;
-/// So many parted bad intervals are kept before those that nothing can touch any more are summed.
-const BARE_MAX: usize = 1_024;
 
 #[derive(Clone, Copy, Debug)]
 struct Pending {
@@ -159,8 +158,8 @@ pub(super) struct Tracker {
     /// Open requests during which their client was stopped.
     interrupted: SmallMap<OpId, ProcessId>,
     joined: Vec<Span>,
-    bare: Vec<(SimTime, SimTime)>,
-    bare_summed: SimDuration,
+    /// Bad intervals, without the gaps between them.
+    bare: union::Union,
     bad_last: Option<SimTime>,
     strikes: Vec<Strike>,
     /// When faults struck, whatever `measure_from` says.
@@ -201,8 +200,7 @@ impl Tracker {
             without_good: BTreeSet::new(),
             interrupted: SmallMap::new(),
             joined: Vec::new(),
-            bare: Vec::new(),
-            bare_summed: SimDuration::ZERO,
+            bare: union::Union::default(),
             bad_last: None,
             strikes: setup.measure_from.map(fixed).into_iter().collect(),
             struck: Vec::new(),
@@ -257,6 +255,11 @@ impl Tracker {
         self.counts.invoked_last = at;
         self.pending.insert(op, Pending { invoked: at, by, good_after: None });
         self.without_good.insert((at, op));
+        // Here no request is half counted, and none reaches back before its invocation.
+        if self.bare.is_crowded() && self.unsettled.is_empty() {
+            let open = self.pending.values().map(|request| request.invoked);
+            self.bare.sum_up_to(open.chain(self.bad_last).fold(at, SimTime::min));
+        }
     }
 
     pub(super) fn ended(&mut self, entry: &Stamped, op: OpId, outcome: Outcome) {
@@ -369,7 +372,6 @@ impl Tracker {
         let first_good = worst.and_then(|worst| outages[worst].first_good);
         let gap_of = |strike: &&Strike| onset.is_none_or(|onset| strike.at == onset);
         let gap = self.strikes.iter().filter(gap_of).map(|strike| strike.ack_gap).max();
-        let bare = self.bare.iter().map(|(from, to)| to.since(*from));
         // What is written while data are damaged is lost by their restore, within that outage.
         let onsets: Vec<_> = if outages.is_empty() || self.was_damaged {
             self.struck.clone()
@@ -397,7 +399,7 @@ impl Tracker {
             ack_gap: gap.or((0 < counts.acked).then_some(self.ack_gap_max)),
             silences: Vec::new(), // of single clients: the caller knows
             staleness: None,      // so it does here
-            unavailable: bare.fold(self.bare_summed, |sum, span| sum + span),
+            unavailable: self.bare.length(),
             damaged: self.was_damaged,
             acked: counts.acked,
             failed: counts.failed,
@@ -500,30 +502,7 @@ impl Tracker {
     }
 
     fn add_bare(&mut self, from: SimTime, to: SimTime) {
-        let to = self.horizon.map_or(to, |horizon| horizon.min(to));
-        if to <= from {
-            return;
-        }
-        let first = self.bare.partition_point(|other| other.1 <= from);
-        let after = self.bare.partition_point(|other| other.0 < to);
-        let wider = |one: (SimTime, SimTime), other: (SimTime, SimTime)| {
-            (one.0.min(other.0), one.1.max(other.1))
-        };
-        let hull = self.bare.drain(first..after.max(first)).fold((from, to), wider);
-        self.bare.insert(first, hull);
-        if BARE_MAX <= self.bare.len() {
-            self.sum_bare();
-        }
-    }
-
-    /// No request that is still open can reach back before its invocation.
-    fn sum_bare(&mut self) {
-        let open = self.pending.values().map(|request| request.invoked).min();
-        let done = self.bare.partition_point(|span| open.is_none_or(|open| span.1 <= open));
-        let done = done.min(self.bare.len() - 1);
-        for (from, to) in self.bare.drain(..done) {
-            self.bare_summed += to.since(from);
-        }
+        self.bare.add(from, self.horizon.map_or(to, |horizon| horizon.min(to)));
     }
 
     fn gap_ends(&mut self, at: SimTime) {

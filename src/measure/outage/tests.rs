@@ -500,3 +500,20 @@ proptest! {
         }
     }
 }
+
+/// One request hangs while two thousand others fail, with good ones between them.
+#[test]
+fn no_second_is_unavailable_twice() {
+    let flicker = |script: Script| {
+        (1..=2_000).fold(script.struck(5), |script, nth| {
+            script.failed(10 * nth, 10 * nth + 2).served(10 * nth + 5, 10 * nth + 5)
+        })
+    };
+    let unavailable = |script: Script| script.failed(20_010, 20_011).seconds(30_000).unavailable;
+    assert_eq!(unavailable(flicker(Script::default())), SimDuration::from_secs(2 * 2_000 + 1));
+    let hung = flicker(Script::default()).failed(6, 20_020);
+    assert_eq!(unavailable(hung), SimDuration::from_secs(20_020 - 6));
+    // Who is still waiting at the end is counted in the order of numbers, not of time.
+    let open = flicker(Script::default().never(25_000)).never(6);
+    assert_eq!(unavailable(open), SimDuration::from_secs(30_000 - 7));
+}
