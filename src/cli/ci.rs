@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::common::{complain, write_file};
+use super::common::{complain, write_together};
 use super::{Failure, Outcome};
 use crate::report::pretty;
 use crate::report::told::{Told, annotations, junit, sarif, summary};
@@ -59,12 +59,9 @@ impl CiArgs {
 
     /// Tells whoever wants to know.
     pub(super) fn tell(&self, all: &[Told]) -> Outcome {
-        if let Some(path) = &self.junit {
-            write_file(path, junit(all))?;
-        }
-        if let Some(path) = &self.sarif {
-            write_file(path, pretty(&sarif(all)))?;
-        }
+        let junit = self.junit.iter().map(|path| (path.clone(), junit(all)));
+        let sarif = self.sarif.iter().map(|path| (path.clone(), pretty(&sarif(all))));
+        write_together(&junit.chain(sarif).collect::<Vec<_>>())?;
         if std::env::var_os("GITHUB_ACTIONS").is_some() {
             // The runner reads both streams, and the other one may be JSON.
             annotations(all).lines().for_each(complain);

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
@@ -225,16 +225,37 @@ pub(super) fn make_folder(path: &Path) -> Outcome {
 
 /// Writes a file, whole or not at all.
 pub(super) fn write_file(path: &Path, content: impl AsRef<[u8]>) -> Outcome {
-    path.parent().map_or(Ok(()), make_folder)?;
+    write_together(&[(path.to_path_buf(), content)])
+}
+
+/// Writes all or, as far as a file system lets it, none: they get their names when all are whole.
+pub(super) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Outcome {
     // A link, a device or a pipe is written through, and not replaced.
-    if path.symlink_metadata().is_ok_and(|there| !there.is_file()) {
-        return std::fs::write(path, content).map_err(|error| unwritable(path, &error));
-    }
-    let half = path.with_added_extension(format!("{}.part", std::process::id()));
-    let written = std::fs::write(&half, content).and_then(|()| std::fs::rename(&half, path));
-    written.map_err(|error| {
-        let _never_made = std::fs::remove_file(&half);
-        unwritable(path, &error)
+    let (special, plain): (Vec<_>, Vec<_>) = files
+        .iter()
+        .partition(|(path, _)| path.symlink_metadata().is_ok_and(|there| !there.is_file()));
+    let half = |path: &Path| path.with_added_extension(format!("{}.part", std::process::id()));
+    let write = || {
+        let mut seen = BTreeSet::new();
+        for (path, content) in &plain {
+            path.parent().map_or(Ok(()), make_folder)?;
+            std::fs::write(half(path), content).map_err(|error| unwritable(path, &error))?;
+            if !seen.insert(half(path).canonicalize().unwrap_or_else(|_| path.clone())) {
+                let why = "two outputs have this name; give each a file of its own";
+                return Err(Failure::BadInput(format!("{}: {why}", path.display())));
+            }
+        }
+        for (path, content) in &special {
+            std::fs::write(path, content).map_err(|error| unwritable(path, &error))?;
+        }
+        plain.iter().try_for_each(|(path, _)| {
+            std::fs::rename(half(path), path).map_err(|error| unwritable(path, &error))
+        })
+    };
+    write().inspect_err(|_| {
+        for (path, _) in &plain {
+            let _never_made = std::fs::remove_file(half(path));
+        }
     })
 }
 

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use super::ci::{CiArgs, aborted};
 use super::common::{SetArgs, complain, print, read_scenario, replay_of};
+use super::files::read_json;
 use super::which::WhichRun;
 use super::{Failure, Outcome, compare};
 use crate::campaign::expect::disappointments;
@@ -25,20 +26,21 @@ use crate::systems::Registry;
 const REPEATS: usize = 4;
 
 /// Whether a file is a finding or a folder of them.
-pub(super) fn is_corpus(path: &str) -> bool {
-    Path::new(path).is_dir() || may_expect(Path::new(path))
+pub(super) fn is_corpus(path: &str) -> Result<bool, Failure> {
+    Ok(Path::new(path).is_dir() || may_expect(Path::new(path))?)
 }
 
-/// Of JSON there are other kinds, which hadr writes beside findings.
-fn may_expect(file: &Path) -> bool {
-    let json = || serde_json::from_slice::<serde_json::Value>(&std::fs::read(file).ok()?).ok();
-    match file.extension().and_then(|ending| ending.to_str()) {
+/// Of JSON there are other kinds, which hadr writes beside findings. What cannot be read may have
+/// been a finding, and is not passed over.
+fn may_expect(file: &Path) -> Result<bool, Failure> {
+    Ok(match file.extension().and_then(|ending| ending.to_str()) {
         Some("toml") => true,
-        Some("json") => json().is_some_and(|json| {
+        Some("json") => {
+            let json = read_json(&file.to_string_lossy())?;
             ["expect", "finding", "include"].iter().any(|field| json.get(field).is_some())
-        }),
+        }
         Some(_) | None => false,
-    }
+    })
 }
 
 /// Judges a finding, or all of a folder; the status says whether each is as its file expects.
@@ -91,7 +93,7 @@ fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
         let path = entry.map_err(bad)?.path();
         if path.is_dir() {
             found.extend(findings(&path)?);
-        } else if may_expect(&path) {
+        } else if may_expect(&path)? {
             found.push(path);
         }
     }

@@ -4,7 +4,9 @@
 //! Never here: what is in them.
 //! Modelled on: -
 
-use super::builtin;
+use serde_json::Value;
+
+use super::{Failure, builtin};
 use crate::scenario::FileReader;
 
 /// Larger files are a mistake, or an attack.
@@ -27,4 +29,11 @@ impl FileReader for Disk {
         }
         std::fs::read(path).map_err(|error| error.to_string())
     }
+}
+
+/// A file of JSON, whatever it holds.
+pub(super) fn read_json(file: &str) -> Result<Value, Failure> {
+    let bad = |why: &str| Failure::BadInput(format!("{file}: {why}"));
+    let bytes = Disk.read(file).map_err(|why| bad(&why))?;
+    serde_json::from_slice(&bytes).map_err(|error| bad(&error.to_string()))
 }

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use super::ci::CiArgs;
 use super::common::{complain, print, unquoted};
-use super::files::Disk;
+use super::files::{Disk, read_json};
 use super::run::history_lines;
 use super::which::WhichRun;
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
@@ -43,12 +43,6 @@ pub(super) struct Stored {
     pub(super) history_digest: String,
 }
 
-fn read_json(file: &str) -> Result<Value, Failure> {
-    let bad = |why: &str| Failure::BadInput(format!("{file}: {why}"));
-    let bytes = Disk.read(file).map_err(|why| bad(&why))?;
-    serde_json::from_slice(&bytes).map_err(|error| bad(&error.to_string()))
-}
-
 /// The command that a stored file says repeats it.
 fn command(file: &str, stored: &Value) -> Result<Command, Failure> {
     let bad = |why: &str| Failure::BadInput(format!("{file}: {why}"));
@@ -74,7 +68,7 @@ pub(super) fn stored_run(file: &str) -> Result<Option<Stored>, Failure> {
 }
 
 pub(super) fn run(args: &ReplayArgs, registry: Registry) -> Outcome {
-    if corpus::is_corpus(&args.file) {
+    if corpus::is_corpus(&args.file)? {
         return corpus::judge(&args.file, &args.ci, &registry);
     }
     if args.ci.is_asked() {

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::Outcome;
-use super::common::{Format, OutputArgs, tell_unused, write_file, write_files};
+use super::common::{Format, OutputArgs, tell_unused, write_together};
 use super::which::WhichRun;
 use crate::engine::note::Stamped;
 use crate::history::Fact;
@@ -66,16 +66,15 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         }
         Format::Json => args.output.print(&json),
     }
+    let mut files = Vec::new();
     if let Some(folder) = &args.out {
-        let files = [
-            ("run.json".to_string(), json.into_bytes()),
-            ("history.jsonl".to_string(), history_lines(&history).into_bytes()),
-        ];
-        write_files(folder, &files)?;
+        files.push((folder.join("run.json"), json));
+        files.push((folder.join("history.jsonl"), history_lines(&history)));
     }
     if let (Some(path), Some(trace)) = (&args.html, &trace) {
-        write_file(path, report::run_page::page(&record, trace).into_bytes())?;
+        files.push((path.clone(), report::run_page::page(&record, trace)));
     }
+    write_together(&files)?;
     args.output.style.end_with(&record.verdict(), &record.reproduce)
 }
 

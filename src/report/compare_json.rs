@@ -171,6 +171,7 @@ fn cell(cell: &CellSummary) -> Value {
         })).collect::<Vec<_>>(),
         "objectives_missed": cell.missed.iter().map(|one| &one.claim).collect::<Vec<_>>(),
         "objectives_open": cell.undecided.iter().map(ToString::to_string).collect::<Vec<_>>(),
+        "unharmed_runs": cell.unharmed,
         "verdicts": {
             "passed": cell.passed,
             "violated": cell.violated,

@@ -97,3 +97,30 @@ for = "4s"
     let diverges = |more: &[&str]| outcome(&[&run, more].concat()).0.contains("state/converges");
     assert!(diverges(&[]) && !diverges(&["--set", "plants=[]"]));
 }
+
+#[test]
+fn a_finding_that_cannot_be_read_does_not_let_its_folder_pass() {
+    let folder = Folder::new();
+    folder.file("a.toml", &format!("{SMALL}{KILL}[expect]\nseeds = 1"));
+    let replay = || outcome(&["replay", &folder.path("").to_string_lossy()]);
+    assert_eq!(replay().2, 0);
+    folder.file("b.json", r#"{"include": "a.toml", "expect": {"verdict": "violated"},}"#);
+    let (_, why, status) = replay();
+    assert!(status == 2 && why.contains("b.json: trailing comma at line 1"), "{why}");
+}
+
+#[test]
+fn outputs_are_written_together_or_not_at_all() {
+    let folder = Folder::new();
+    let file = folder.file("a.toml", &format!("{SMALL}{KILL}[expect]\nseeds = 1"));
+    let out = folder.path("out").display().to_string();
+    let (one, same) = (format!("{out}/told"), format!("{out}/../out/told"));
+    for (command, complaint) in [
+        (["run", &file, "--out", &out, "--html", &format!("{file}/page")], "cannot be written"),
+        (["replay", &file, "--junit", &one, "--sarif", &same], "two outputs"),
+    ] {
+        let (_, why, status) = outcome(&command);
+        assert!(status == 2 && why.contains(complaint), "{why}");
+        assert_eq!(std::fs::read_dir(&out).expect("it was made").count(), 0);
+    }
+}

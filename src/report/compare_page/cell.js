@@ -55,6 +55,7 @@ function about(cell, name) {
       'key',
     ),
     numbers(cell, name),
+    cell.unharmed_runs ? make('p', say('unharmed', { runs: cell.unharmed_runs }), 'doubt') : '',
     ...(objectives.length ? [make('h3', say('objectives')), make('ul', objectives)] : []),
     ...brokenProperties(cell, data.summary.runs),
     ...(steps.length
