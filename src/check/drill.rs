@@ -63,6 +63,8 @@ pub enum Shows {
     Lost,
     /// The next active has so many edits to read before it serves.
     Behind(u64),
+    /// A checkpoint takes so long to reach the active NameNode.
+    ImageLate(SimDuration),
     /// Two NameNodes are active at once.
     TwoActives,
     /// Servers of an ensemble hold different data after the same transaction.
@@ -387,6 +389,7 @@ impl Drill {
                 let who = if seen { "a server" } else { "no server" };
                 (seen, format!("{who} takes part with other data than the rest"))
             }
+            Shows::ImageLate(least) => image_late(record, least),
             Shows::DeadKept(least) => dead_kept(record, least),
             Shows::NoEffect => no_effect(control == Some(record.digest), found),
         }
@@ -427,6 +430,16 @@ fn dead_kept(record: &Record, least: SimDuration) -> (bool, String) {
         }
         _ => (false, "nothing was measured".to_string()),
     }
+}
+
+/// From the first image that anybody saves until the active NameNode has one.
+fn image_late(record: &Record, least: SimDuration) -> (bool, String) {
+    let mut saved = record.timeline.iter().filter(|line| line.what.starts_with("has an image"));
+    let Some(first) = saved.next() else { return (false, "no checkpoint is made".to_string()) };
+    let taken = saved.find(|line| record.active_at_end.contains(&line.who));
+    let (end, more) = taken.map_or((record.ended_at, ", until the run ends"), |line| (line.at, ""));
+    let span = end.since(first.at.min(end));
+    (least <= span, format!("the active NameNode lacks the image for {} s{more}", seconds(span)))
 }
 
 fn no_effect(is_same: bool, service: Option<&ServiceRecord>) -> (bool, String) {

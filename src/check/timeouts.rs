@@ -413,19 +413,40 @@ impl View<'_> {
             format!("An image of 10 GiB takes {minutes} minutes. So long {what}."),
             format!("{key} = 52428800"),
         );
-        if key == BANDWIDTH || !self.service.automatic {
+        if !self.service.automatic {
             return Some(finding);
         }
+        let drill = if key == BANDWIDTH { self.checkpoint() } else { self.bootstrap() };
+        // Some 150 bytes each: it travels for 150 s.
+        let drill = drill.set(format!("sizes.namespace-inodes={rate}"));
+        Some(finding.shown_by(drill.advice(vec![hadoop(&reads.name, "52428800")])))
+    }
+
+    fn bootstrap(&self) -> Drill {
         let faults = [
             fault("disk-wipe", "standby-namenode", "10s", "1s"),
             fault("kill", "active-namenode", "130s", "never"),
         ];
         let injury = "the standby loses its disk, and two minutes later the active NameNode is \
                       killed; at this rate the image takes longer than that";
-        let drill = Drill::new(injury, Load::Writers(self.service.name), &faults, Shows::Outage);
-        // Some 150 bytes each: it travels for 150 s.
-        let drill = drill.set(format!("sizes.namespace-inodes={rate}"));
-        Some(finding.shown_by(drill.advice(vec![hadoop(&reads.name, "52428800")])))
+        Drill::new(injury, Load::Writers(self.service.name), &faults, Shows::Outage)
+    }
+
+    fn checkpoint(&self) -> Drill {
+        let soon = [
+            ("dfs.ha.standby.checkpoints", "true"),
+            ("dfs.namenode.checkpoint.txns", "500"),
+            ("dfs.namenode.checkpoint.check.period", "10"),
+            ("dfs.ha.log-roll.period", "30"),
+            ("dfs.ha.tail-edits.period", "10"),
+        ];
+        let soon = soon.map(|(key, value)| {
+            hadoop(&self.design.reads(self.service.namenodes[0], key).name, value)
+        });
+        let injury = "the standby makes a checkpoint of as much as this rate carries in 150 s";
+        let shows = Shows::ImageLate(SimDuration::from_secs(120));
+        let drill = Drill::new(injury, Load::Writers(self.service.name), &[], shows);
+        soon.into_iter().fold(drill.set("run.stability=5m".to_string()), Drill::set)
     }
 }
 

@@ -212,6 +212,7 @@ const CASES: &[(&str, Case)] = &[
         "timeouts/image-slow",
         Lines(&["dfs.image.transfer-bootstrap-standby.bandwidthPerSec = 1048576"]),
     ),
+    ("timeouts/image-slow", Lines(&["dfs.image.transfer.bandwidthPerSec = 1048576"])),
     ("statements/rare-checks", Set(METASTORES, &["topology.roles.metastore-lvs=1"])),
     (
         "statements/rare-checks",
@@ -352,8 +353,7 @@ line is heard. That Hadoop passes the line over, the run takes from the import.
 
 Three proofs show what a fault does that stands for the line, and do not depend on the line itself:
 `disks/temporary-directory` (a disk is wiped), `stock/edits-beside-images` (it stalls), and
-`names/addresses-move` (old addresses are kept for 30 s, and then for 5). `timeouts/image-slow` has
-a scenario for the rate of a bootstrap, and none for that of checkpoints.
+`names/addresses-move` (old addresses are kept for 30 s, and then for 5).
 
 Rules without a tick have no scenario: a process fails while it reads its files, or the cost depends
 on who answers to a name, or on a program that writes a file. They were
