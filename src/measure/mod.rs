@@ -212,6 +212,10 @@ impl Measures {
             if let Some(tracker) = self.resource(resource) {
                 tracker.collided(entry, position);
             }
+        } else if let Fact::Truncated { resource, position } = *fact {
+            if let Some(tracker) = self.resource(resource) {
+                tracker.truncated(entry.by, position);
+            }
         } else if let Fact::Formatted { resource } = *fact {
             if let Some(tracker) = self.resource(resource) {
                 tracker.formatted();

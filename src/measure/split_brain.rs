@@ -70,6 +70,9 @@ struct Claim {
     held: bool,
     /// None: a name led there.
     term: Option<Term>,
+    /// The last position that it took over, if it said so.
+    kept: Option<Position>,
+    /// From which position on the log is its own, once it has acknowledged anything.
     acknowledged_first: Option<(Position, EventId)>,
     /// On its own word, while it was the newest claim.
     wrote_last: Option<Position>,
@@ -139,6 +142,7 @@ impl Tracker {
             event: entry.event,
             held: true,
             term,
+            kept: None,
             acknowledged_first: None,
             wrote_last: None,
             returned: None,
@@ -152,6 +156,14 @@ impl Tracker {
             claim.held = false;
         }
         self.believe(entry, role);
+    }
+
+    /// A holder drops all behind a position; its own may begin far beyond, as zxids do.
+    pub(super) fn truncated(&mut self, by: ProcessId, kept: Position) {
+        if let Some(claim) = self.claims.iter_mut().rev().find(|claim| claim.by == by && claim.held)
+        {
+            claim.kept = Some(kept);
+        }
     }
 
     /// A read answered by its holder.
@@ -211,6 +223,7 @@ impl Tracker {
         if claim.acknowledged_first.is_some() {
             return;
         }
+        let position = claim.kept.map_or(position, |kept| Position(kept.0 + 1));
         claim.acknowledged_first = Some((position, entry.event));
         let claimed = claim.event;
         let conflicting = std::mem::take(&mut self.undecided).split_off(&position);
@@ -285,6 +298,7 @@ mod tests {
         Acks(u64),
         AcksForAQuorum(u64),
         Collides(u64),
+        Keeps(u64),
         IsLedTo,
     }
 
@@ -303,6 +317,7 @@ mod tests {
                 Did::Acks(position) => tracker.wrote(&entry, Position(*position)),
                 Did::AcksForAQuorum(position) => tracker.acknowledged(&entry, Position(*position)),
                 Did::Collides(position) => tracker.collided(&entry, Position(*position)),
+                Did::Keeps(position) => tracker.truncated(*by, Position(*position)),
                 Did::IsLedTo => tracker.led(&entry),
             }
         }
@@ -430,5 +445,21 @@ mod tests {
 
     fn t(second: u64) -> SimTime {
         SimTime::from_nanos(second * 1_000_000_000)
+    }
+
+    #[test]
+    fn where_positions_leap_all_behind_what_the_successor_kept_diverges() {
+        use Did::{AcksForAQuorum as Acks, Claims, Keeps};
+        let grade = |late| {
+            judge(&[
+                (1, NN1, Claims),
+                (2, NN2, Claims),
+                (3, NN2, Keeps(102)),
+                (4, NN2, Acks(201)),
+                (5, NN1, Acks(late)),
+            ])
+            .grade()
+        };
+        assert_eq!([102, 103].map(grade), [1, 3]);
     }
 }

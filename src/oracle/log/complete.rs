@@ -30,6 +30,8 @@ struct Leader {
     term: Term,
     from: Position,
     event: EventId,
+    /// It has said what it keeps of earlier terms; later cuts are those of a follower.
+    has_cut: bool,
 }
 
 /// How far a replica has come.
@@ -58,7 +60,7 @@ pub(crate) struct Complete {
 
 impl Checker for Complete {
     fn hears(&self) -> &'static [u16] {
-        &[kind::ACKNOWLEDGED, kind::APPLIED, kind::RESTORED, kind::ROLE_CLAIMED]
+        &[kind::ACKNOWLEDGED, kind::APPLIED, kind::RESTORED, kind::ROLE_CLAIMED, kind::TRUNCATED]
     }
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
@@ -74,6 +76,12 @@ impl Checker for Complete {
             && matches!(role, Role::Active | Role::Leader)
         {
             self.resources.entry(resource).or_default().led(entry, term, findings);
+        } else if let Fact::Truncated { resource, position } = *fact
+            && let Some(leader) = &mut self.resources.entry(resource).or_default().leader
+            && leader.process == entry.by
+            && !std::mem::replace(&mut leader.has_cut, true)
+        {
+            leader.from = position; // its own positions may begin far beyond, as zxids do
         }
     }
 }
@@ -133,7 +141,7 @@ impl Resource {
             findings.against(&PROPERTY, entry, event, claim);
         }
         let (from, event) = (reached.position, entry.event);
-        self.leader = Some(Leader { process: entry.by, term, from, event });
+        self.leader = Some(Leader { process: entry.by, term, from, event, has_cut: false });
     }
 }
 
@@ -196,5 +204,14 @@ mod tests {
         let late = (NN1, Fact::RoleClaimed { resource: LOG, role: Role::Active, term: Term(1) });
         let two = [applied(NN1, 1), applied(NN2, 1), leads(NN2), late, acked(NN2, 2)];
         assert_eq!(found(&two), [[]; 0]);
+    }
+
+    #[test]
+    fn catches_a_deposed_leader_where_positions_leap_with_the_term() {
+        let leaps = (NN2, Fact::Restored { resource: LOG, position: Position(200) });
+        let keeps = (NN2, Fact::Truncated { resource: LOG, position: Position(102) });
+        let log = [acked(NN1, 101), leaps, leads(NN2), keeps];
+        assert_eq!(found(&[&log[..], &[acked(NN1, 102)]].concat()), [[]; 0]);
+        assert_eq!(found(&[&log[..], &[acked(NN1, 103)]].concat()), [[EventId(3), EventId(5)]]);
     }
 }
