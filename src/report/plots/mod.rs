@@ -110,9 +110,13 @@ fn of_table(summary: &Summary, table: &Table, names: &[&str]) -> Vec<Plot> {
     distribution.into_iter().chain(phases).collect()
 }
 
-/// Names of disasters are free text; names of files are not.
+/// Names of disasters are free text; names of files are not. Only a blank and a dash are alike.
 fn file_stem(name: &str) -> String {
-    let safe = |letter: char| if letter.is_alphanumeric() || letter == '.' { letter } else { '-' };
+    let safe = |letter: char| match letter {
+        ' ' => "-".to_string(),
+        letter if letter.is_alphanumeric() || ".-_".contains(letter) => letter.to_string(),
+        other => format!("+{:x}+", u32::from(other)),
+    };
     name.chars().map(safe).collect()
 }
 
@@ -168,5 +172,10 @@ mod tests {
         assert!(!says_so(&summary));
         summary.cells[2].services[0].rpo_at_least = true;
         assert!(says_so(&summary));
+    }
+
+    #[test]
+    fn names_that_differ_in_a_sign_have_files_of_their_own() {
+        assert_eq!(["a b", "a_b", "a/b"].map(file_stem), ["a-b", "a_b", "a+2f+b"]);
     }
 }
