@@ -11,7 +11,7 @@ const SLACK_MAX: SimDuration = SimDuration::from_millis(100);
 
 /// When a wait of `span` for a silent socket is over.
 pub fn given_up_after(span: SimDuration) -> SimDuration {
-    span + span.scaled(1, 1_000).min(SLACK_MAX)
+    span.saturating_add(span.scaled(1, 1_000).min(SLACK_MAX))
 }
 
 #[cfg(test)]

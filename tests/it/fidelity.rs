@@ -27,7 +27,7 @@ use crate::runs::Case;
 const RUNS: u64 = 12;
 
 /// Experiments by what they strike, so that no test is long.
-const GROUPS: [&[&str]; 15] = [
+const GROUPS: [&[&str]; 16] = [
     &["calm", "graceful", "nn-kill", "nn-cut-from-jn"],
     &["nn-stop", "nn-host-poweroff"],
     &["nn-cut-from-zk", "nn-cut-from-servers", "zkfc-stop", "freeze-6s"],
@@ -68,12 +68,12 @@ const GROUPS: [&[&str]; 15] = [
         "patient-freeze-20s",
         "patient-jn-majority-stop",
     ],
+    &["zk2-follower-kill", "zk2-follower-poweroff", "zk2-leader-kill", "zk2-cut"],
 ];
 
 /// Rows that disagree, and whose reason docs/FIDELITY.md or docs/fidelity/ states: an experiment,
 /// and how they begin.
-const KNOWN: [(&str, &str); 3] =
-    [("zk3-first-start", "zk-"), ("dn-silent", "hdfs-read"), ("dn-stop", "hdfs-read")];
+const KNOWN: [(&str, &str); 2] = [("zk3-first-start", "zk-"), ("dn-stop", "hdfs-read, client 4")];
 
 /// Holds measurements against their scenarios.
 fn agree(stems: &[&str]) {
@@ -198,7 +198,12 @@ fn other_limits_and_hedging_clients_do_what_they_did() {
     agree(GROUPS[14]);
 }
 
-/// The real readers were threads of one process, which the rows of `KNOWN` cannot tell apart. In
+#[test]
+fn one_of_two_servers_goes_on_alone_when_it_did() {
+    agree(GROUPS[15]);
+}
+
+/// The real readers were threads of one process, which the rows of a table cannot tell apart. In
 /// seven runs of ten one read waited twice for the lost DataNode, and in none did two.
 #[test]
 fn of_readers_that_share_their_connections_often_one_waits_twice() {

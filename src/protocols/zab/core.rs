@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use super::database::Database;
 use super::interface::{Effect, Logged, Machine, Ticket, Timer, Volume, WriteKind};
 use super::log_thread::LogThread;
+use super::oracle::Oracle;
 use super::rules::Rules;
 use super::types::{Ballot, Epoch, Settings, Sid, Zxid};
 use crate::engine::time::Monotonic;
@@ -21,6 +22,8 @@ pub struct Core<M: Machine> {
     pub settings: Settings,
     /// The decisions.
     pub rules: Rules,
+    /// The oracle, as its reigns have left it.
+    pub oracle: Option<Oracle>,
     /// The tree.
     pub db: Database<M>,
     /// The log thread.
@@ -64,8 +67,14 @@ impl<M: Machine> Core<M> {
 
     /// Whether these servers are a quorum.
     pub fn is_quorum(&self, servers: &BTreeSet<Sid>) -> bool {
-        let (votes, of) = self.settings.groups.votes(servers, self.settings.voters.len());
+        let (votes, of) = self.votes(servers);
         (self.rules.quorum)(votes, of)
+    }
+
+    /// How many votes they have, and of how many. An oracle's yes stands for all.
+    pub fn votes(&self, servers: &BTreeSet<Sid>) -> (usize, usize) {
+        let (votes, of) = self.settings.groups.votes(servers, self.settings.voters.len());
+        (if self.oracle.is_some_and(Oracle::grants_quorum) { of } else { votes }, of)
     }
 
     /// The vote for oneself, with which an election begins.

@@ -3,11 +3,12 @@
 //! Here: round, proposal, tallies, the poll and its back-off, the final wait; the receiver's rules.
 //! Never here: sockets (`connections`), disk, what a leader does.
 //! Modelled on: 3.8.4 `FastLeaderElection#lookForLeader`, `Messenger.WorkerReceiver`.
-//! Left out: observers, weights, reconfiguration, the two-node oracle.
+//! Left out: observers, reconfiguration.
 
 use std::collections::BTreeMap;
 
 use super::groups::Groups;
+use super::oracle::Oracle;
 use super::rules::{self, Rules};
 use super::types::{Ballot, Epoch, Notification, PeerState, Round, Settings, Sid, Vote, Zxid};
 use crate::engine::time::SimDuration;
@@ -50,6 +51,9 @@ pub struct Election {
     me: Sid,
     voters: Vec<Sid>,
     groups: Groups,
+    pub(super) oracle: Option<Oracle>,
+    /// Whether the last count of those who look had a quorum (`voteSet`).
+    had_quorum: bool,
     rules: Rules,
     notification_min: SimDuration,
     notification_max: SimDuration,
@@ -73,6 +77,8 @@ impl Election {
             me: settings.me,
             voters: settings.voters.clone(),
             groups: settings.groups.clone(),
+            oracle: settings.oracle,
+            had_quorum: false,
             rules,
             notification_min: settings.notification_min,
             notification_max: settings.notification_max,
@@ -118,6 +124,7 @@ impl Election {
         self.proposal = own;
         self.recvset.clear();
         self.outofelection.clear();
+        self.had_quorum = false;
         self.not_timeout = self.notification_min;
         self.send_all(out);
         out.ask(Effect::ArmPoll(self.not_timeout));
@@ -167,6 +174,10 @@ impl Election {
                     out.ask(Effect::ConnectAll);
                 }
                 self.not_timeout = self.not_timeout.times(2).min(self.notification_max);
+                let has_backed_off = self.not_timeout != self.notification_min;
+                if self.oracle.is_some() && self.had_quorum && has_backed_off {
+                    return self.done(self.proposal, out); // `revalidateVoteset`
+                }
                 out.ask(Effect::ArmPoll(self.not_timeout));
             }
             Phase::Final => self.done(self.proposal, out),
@@ -211,7 +222,8 @@ impl Election {
             state: PeerState::Looking,
             versioned: false,
         };
-        if self.quorum_agrees(&self.recvset, &mine) {
+        self.had_quorum = self.quorum_agrees(&self.recvset, &mine);
+        if self.had_quorum {
             self.phase = Phase::Final;
             return out.ask(Effect::ArmPoll(FINALIZE_WAIT));
         }
@@ -234,6 +246,9 @@ impl Election {
             self.round = n.round;
             return self.done(n.ballot, out);
         }
+        if n.state == PeerState::Leading && self.oracle.is_some_and(Oracle::yields) {
+            return self.done(n.ballot, out);
+        }
         out.ask(Effect::ArmPoll(self.not_timeout));
     }
 
@@ -246,7 +261,7 @@ impl Election {
     fn quorum_agrees(&self, votes: &BTreeMap<Sid, Vote>, vote: &Vote) -> bool {
         let agreeing = rules::agreeing(votes, vote, self.rules.election.agree);
         let (votes, of) = self.groups.votes(&agreeing, self.voters.len());
-        (self.rules.quorum)(votes, of)
+        (self.rules.quorum)(votes, of) || self.oracle.is_some_and(Oracle::grants_quorum)
     }
 
     fn beats(&self, new: &Ballot, current: &Ballot) -> bool {

@@ -16,6 +16,7 @@ pub mod leader;
 pub mod learner;
 pub mod learner_handler;
 pub mod log_thread;
+pub mod oracle;
 pub mod peer;
 pub mod rules;
 pub mod sync;
@@ -28,6 +29,7 @@ pub use groups::Groups;
 pub use interface::{
     Effect, Input, Leave, Logged, Machine, Ticket, Timer, ToLeader, ToLearner, Volume, WriteKind,
 };
+pub use oracle::Oracle;
 pub use peer::Peer;
 pub use rules::Rules;
 pub use types::{Ballot, Epoch, Link, Notification, PeerState, Settings, Sid, Vote, Zxid};

@@ -50,6 +50,7 @@ impl<M: Machine> Peer<M> {
             accepted_epoch: volume.accepted_epoch().unwrap_or(of_zxid),
             current_epoch: (rules.disk.epoch_found)(file, volume.current_epoch_tmp(), of_zxid),
             amnesiac: is_amnesiac(&settings, volume) && !rules.disk.amnesiac_votes,
+            oracle: settings.oracle,
             settings,
             rules,
             db,
@@ -251,6 +252,7 @@ impl<M: Machine> Peer<M> {
         self.role = Role::Looking;
         out.ask(Effect::Looking);
         let mut asked = Outbox::default();
+        self.election.oracle = self.core.oracle;
         self.election.enter(self.core.ballot(), &mut asked);
         let elected = translate(asked, out);
         assert!(elected.is_none(), "an election needs a notification");

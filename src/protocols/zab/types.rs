@@ -7,6 +7,7 @@
 use std::fmt;
 
 use super::groups::Groups;
+use super::oracle::Oracle;
 use crate::engine::time::SimDuration;
 
 /// `myid`: a server of the ensemble.
@@ -132,6 +133,8 @@ pub struct Settings {
     pub voters: Vec<Sid>,
     /// `group.N` and `weight.N`.
     pub groups: Groups,
+    /// `oraclePath`, as at the start.
+    pub oracle: Option<Oracle>,
     /// `tickTime`.
     pub tick: SimDuration,
     /// `initLimit`, in ticks.
@@ -188,6 +191,7 @@ impl Settings {
             me: Sid(me),
             voters: (1..=n).map(Sid).collect(),
             groups: Groups::default(),
+            oracle: None,
             tick: SimDuration::from_millis(2_000),
             init_limit: 10,
             sync_limit: 5,

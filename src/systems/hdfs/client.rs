@@ -121,6 +121,9 @@ impl HdfsClient {
     }
 
     fn on_started(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(why) = self.options.refusal {
+            return ctx.exit(why);
+        }
         self.count = first_count(ctx.starts()); // a restarted process numbers on
         self.open(SHARED, ctx);
         if !self.load.writes && !self.load.shared {

@@ -190,18 +190,29 @@ fn targets(build: &Build<'_>, group: Option<&str>) -> Result<Vec<HaTarget>, Stri
     Ok(nodes)
 }
 
+/// `ha.zookeeper.quorum` of a controller.
+fn quorum(population: &Population, placed: &Placed) -> Result<Vec<(ProcessId, Port)>, String> {
+    let key = keys::HADR_ZKFC_SERVERS;
+    let named =
+        |name| population.named(name).ok_or_else(|| format!("{}: {name} is no process", key.name));
+    let list = placed.config.get(key);
+    let servers = match list.is_empty() {
+        true => population.serving(ZOOKEEPER, placed.group.as_deref()),
+        false => list.split(',').map(str::trim).map(named).collect::<Result<_, _>>()?,
+    };
+    if servers.is_empty() {
+        return Err("no ZooKeeper server to call".to_string());
+    }
+    Ok(servers.iter().map(|server| (server.process, CLIENT_PORT)).collect())
+}
+
 fn zkfc(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let group = placed.group.as_deref();
     let nodes = targets(build, group)?;
     let namenodes: Vec<&Placed> = build.population.of_group(NAMENODE, group).collect();
     let me = namenodes.iter().position(|namenode| namenode.host == placed.host);
     let me = me.ok_or("it stands beside no NameNode of its nameservice")?;
-    let zookeeper = build.population.serving(ZOOKEEPER, group);
-    let zookeeper: Vec<(ProcessId, Port)> =
-        zookeeper.into_iter().map(|server| (server.process, CLIENT_PORT)).collect();
-    if zookeeper.is_empty() {
-        return Err("no ZooKeeper server to call".to_string());
-    }
+    let zookeeper = quorum(build.population, placed)?;
     let nameservice = group.unwrap_or_default();
     let config = placed.config.clone().scoped(group, Some(&namenodes[me].name));
     let place = Place {

@@ -30,6 +30,8 @@ pub struct ClientOptions {
     policy: CallPolicy,
     retry: FailoverOnNetworkException,
     provider: Provider,
+    /// Why none can be made.
+    pub(super) refusal: Option<&'static str>,
 }
 
 impl ClientOptions {
@@ -46,6 +48,7 @@ impl ClientOptions {
         };
         let class = config.get(keys::DFS_CLIENT_FAILOVER_PROXY_PROVIDER);
         ClientOptions {
+            refusal: refusal(config).filter(|_| 1 < namenodes.len()),
             namenodes,
             policy: CallPolicy::of_client(config).with_retries(on_timeouts, 0),
             retry: FailoverOnNetworkException {
@@ -89,6 +92,20 @@ impl ClientOptions {
             policy: self.policy,
             retry: self.retry,
             provider,
+        }
+    }
+}
+
+/// `getFailoverProxyProviderClass`: the key counts only with the nameservice behind it.
+fn refusal(config: &Config) -> Option<&'static str> {
+    if !config.get(keys::HADR_CLIENT_NEEDS_PROVIDER) {
+        return None;
+    }
+    let key = keys::DFS_CLIENT_FAILOVER_PROXY_PROVIDER;
+    match config.said(key).filter(|(name, _)| *name != key.name) {
+        None => Some("UnknownHostException: the nameservice"),
+        Some((_, class)) => {
+            (!class.contains('.')).then_some("ClassNotFoundException: the proxy provider")
         }
     }
 }

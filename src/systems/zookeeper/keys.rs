@@ -172,6 +172,22 @@ key_table! {
         sweep: (1, 10),
         mechanism: "zookeeper/quorum",
     }
+    /// The file that one of two servers asks whether it may go on alone; empty: there is none.
+    ORACLE_PATH: &'static str {
+        name: "oraclePath",
+        unit: Plain,
+        stock: &[(ZOOKEEPER_3_8, "")],
+        sweep: ("", ""),
+        mechanism: "zookeeper/quorum",
+    }
+    /// Whether the file of `oraclePath` begins with 1 on a server's host, all through its life.
+    SERVER_ORACLE_SAYS_YES: bool {
+        name: "hadr.server.oracle-says-yes",
+        unit: Plain,
+        stock: &[(ZOOKEEPER_3_8, false)],
+        sweep: (false, true),
+        mechanism: "zookeeper/quorum",
+    }
     /// Whether a server knows of no other, as when its zoo.cfg lists none; clients still call all.
     SERVER_STANDS_ALONE: bool {
         name: "hadr.server.stands-alone",

@@ -9,7 +9,7 @@ use crate::engine::distributions::Latency;
 use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
 use crate::history::ResourceName;
-use crate::protocols::zab::{Groups, Rules, Settings, Sid};
+use crate::protocols::zab::{Groups, Oracle, Rules, Settings, Sid};
 use crate::protocols::zookeeper::SessionRules;
 
 use super::keys;
@@ -94,9 +94,11 @@ impl Spans {
 /// What the protocol reads of a configuration.
 pub fn settings(config: &Config, me: Sid, voters: Vec<Sid>) -> Settings {
     let count = |text: u64| usize::try_from(text).expect("counts fit");
+    let oracle = Oracle::new(config.get(keys::SERVER_ORACLE_SAYS_YES), voters.len());
     Settings {
         me,
         voters,
+        oracle: (!config.get(keys::ORACLE_PATH).is_empty()).then_some(oracle),
         groups: Groups::default(),
         tick: config.get(keys::TICK_TIME),
         init_limit: config.get(keys::INIT_LIMIT),

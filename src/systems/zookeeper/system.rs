@@ -202,7 +202,9 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         None => build.resource(LOG),
     };
     let mut options = ServerOptions::read(&placed.config, me, ensemble, spans, log);
-    options.zab.groups = groups;
+    if options.zab.oracle.is_none() {
+        options.zab.groups = groups; // `createQuorumVerifier`: an oracle goes before them
+    }
     if let Ok(count @ 1..) = usize::try_from(build.size(COMMIT_LOG.name)) {
         options.zab.commit_log_count = count;
     }

@@ -96,6 +96,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "voters_and_places_are_shown",
     },
     Ablation {
+        of: "zab: the oracle of two servers",
+        dropped: "a leader never asks it again",
+        file: "src/protocols/zab/oracle.rs",
+        at: "self.is_needed = «!has_follower && self.voters == 2»;",
+        instead: "false",
+        test: "one_of_two_servers_goes_on_alone_when_it_did",
+    },
+    Ablation {
         of: "zab: a log without a snapshot",
         dropped: "the switch is not read",
         file: "src/systems/zookeeper/options.rs",
@@ -131,7 +139,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "zab: liveness",
         dropped: "a leader without a quorum leads on",
         file: "src/protocols/zab/leader/mod.rs",
-        at: "if «!core.is_quorum(&self.synced(core.settings.me))» {",
+        at: "if «!core.is_quorum(&self.synced(core.settings.me))» &&",
         instead: "false",
         test: "pings_each_half_tick_and_the_quorum_each_tick",
     },

@@ -27,7 +27,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "ipc: waits for a silent socket",
         dropped: "a wait ends in time",
         file: "src/clients/selector.rs",
-        at: "span + «span.scaled(1, 1_000).min(SLACK_MAX)»",
+        at: "(«span.scaled(1, 1_000).min(SLACK_MAX)»)",
         instead: "SimDuration::ZERO",
         test: "the_slack_is_a_thousandth_and_has_a_limit",
     },
@@ -78,6 +78,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         at: "if «namenodes.len() == 1» {",
         instead: "false",
         test: "clients_of_one_namenode_fail_at_once_or_after_46_connects",
+    },
+    Ablation {
+        of: "hdfs client: no proxy provider",
+        dropped: "none is needed",
+        file: "src/systems/hdfs/file_system.rs",
+        at: "if «!config.get(keys::HADR_CLIENT_NEEDS_PROVIDER)» {",
+        instead: "true",
+        test: "failover_and_clients_are_shown",
     },
     Ablation {
         of: "hdfs client: audit",
@@ -256,6 +264,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "a_standby_saves_its_namespace_and_the_active_takes_the_image",
     },
     Ablation {
+        of: "namenode: an HTTP address elsewhere",
+        dropped: "the port is found all the same",
+        file: "src/systems/hdfs/namenode/options.rs",
+        at: "match «config.get(keys::HADR_NAMENODE_HTTP_ELSEWHERE)» {",
+        instead: "false",
+        test: "names_and_data_are_shown",
+    },
+    Ablation {
         of: "namenode: retry cache",
         dropped: "a repeated call is done again",
         file: "src/protocols/namenode/retry_cache.rs",
@@ -430,6 +446,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         at: "if «worked» {",
         instead: "false",
         test: "the_winner_reads_fences_writes_and_then_promotes",
+    },
+    Ablation {
+        of: "zkfc: its list of servers",
+        dropped: "it is always the ensemble",
+        file: "src/systems/hdfs/controllers.rs",
+        at: "match «list.is_empty()» {",
+        instead: "true",
+        test: "failover_and_clients_are_shown",
     },
     Ablation {
         of: "zkfc: health",

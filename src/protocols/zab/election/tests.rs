@@ -273,3 +273,27 @@ fn who_has_lost_its_files_helps_nobody_to_a_quorum() {
     stage.hears(heard(3, ballot(4, 0, 2), 9, PeerState::Following));
     assert_eq!(elected(&stage.hears(heard(2, ballot(4, 0, 2), 9, PeerState::Leading))), Some(2));
 }
+
+fn one_of_two(oracle: Option<bool>) -> Stage {
+    let oracle = oracle.map(|says_yes| Oracle::new(says_yes, 2));
+    let (settings, own) = (Settings { oracle, ..Settings::sample(1, 2) }, ballot(1, 5, 1));
+    let mut stage = Stage(Election::new(&settings, Rules::V3_8_4, own));
+    stage.0.enter(own, &mut Outbox::default());
+    stage.hears(looking(1, own, 1));
+    stage
+}
+
+#[test]
+fn one_of_two_leads_alone_on_a_yes_and_follows_a_lone_leader_on_any_answer() {
+    let answers = [None, Some(false), Some(true)];
+    assert_eq!(answers.map(|one| elected(&one_of_two(one).silence(false))), [None, None, Some(1)]);
+    let leads = heard(2, ballot(2, 0, 2), 7, PeerState::Leading);
+    assert_eq!(answers.map(|one| elected(&one_of_two(one).hears(leads))), [None, Some(2), Some(2)]);
+}
+
+#[test]
+fn a_yes_outlasts_a_better_vote_of_an_earlier_round() {
+    let mut stage = one_of_two(Some(true));
+    stage.hears(looking(2, ballot(1, 9, 2), 0));
+    assert_eq!(elected(&stage.silence(true)), Some(1));
+}

@@ -55,7 +55,21 @@ impl<M: Machine> Leader<M> {
         next.is_some()
     }
 
-    /// `processAck`, `tryToCommit`.
+    /// `overrideQuorumDecision`, `revalidateOutstandingProp`: with the oracle's yes, what waited
+    /// for the follower commits. One that is late and still connected ends the reign all the same.
+    pub(super) fn goes_on_alone(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) -> bool {
+        let Some(oracle) = &mut core.oracle else { return false };
+        oracle.update_need(self.handlers.values().any(|handler| handler.state.forwarding()));
+        let goes_on = oracle.grants_quorum();
+        if goes_on {
+            for zxid in Vec::from_iter(self.outstanding.keys().copied()) {
+                self.try_to_commit(zxid, core, turn);
+            }
+        }
+        goes_on
+    }
+
+    /// `processAck`.
     pub(super) fn process_ack(
         &mut self,
         sid: Sid,
@@ -66,10 +80,15 @@ impl<M: Machine> Leader<M> {
         if zxid.counter() == 0 || zxid <= self.last_committed {
             return;
         }
-        let previous_outstanding = self.outstanding.contains_key(&Zxid(zxid.0 - 1));
         let Some(proposal) = self.outstanding.get_mut(&zxid) else { return };
         proposal.acks.insert(sid);
-        let (acks, voters) = core.settings.groups.votes(&proposal.acks, core.settings.voters.len());
+        self.try_to_commit(zxid, core, turn);
+    }
+
+    /// `tryToCommit`, of an outstanding proposal.
+    fn try_to_commit(&mut self, zxid: Zxid, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
+        let previous_outstanding = self.outstanding.contains_key(&Zxid(zxid.0 - 1));
+        let (acks, voters) = core.votes(&self.outstanding[&zxid].acks);
         let case = CommitCase { previous_outstanding, acks, voters };
         if !(core.rules.leading.may_commit)(&case) {
             return;

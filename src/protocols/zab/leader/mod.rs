@@ -458,7 +458,7 @@ impl<M: Machine> Leader<M> {
     }
 
     /// The end of `lead`'s loop, each half tick.
-    pub fn half_tick(&mut self, core: &Core<M>, turn: &mut Turn<'_, M>) -> Result<(), Leave> {
+    pub fn half_tick(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) -> Result<(), Leave> {
         if core.log.is_dead() && core.rules.leading.minds_its_log {
             return Err(Leave("Unexpected internal error"));
         }
@@ -467,7 +467,7 @@ impl<M: Machine> Leader<M> {
         }
         if !self.tick_skip {
             self.tick += 1;
-            if !core.is_quorum(&self.synced(core.settings.me)) {
+            if !core.is_quorum(&self.synced(core.settings.me)) && !self.goes_on_alone(core, turn) {
                 return Err(Leave("Not sufficient followers synced"));
             }
         }

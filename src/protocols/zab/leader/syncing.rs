@@ -89,7 +89,7 @@ impl<M: Machine> Leader<M> {
     }
 
     /// What is committed is applied within the same step here: `toBeApplied` is empty.
-    fn start_forwarding(&mut self, link: Link, core: &Core<M>, turn: &Turn<'_, M>) {
+    fn start_forwarding(&mut self, link: Link, core: &mut Core<M>, turn: &Turn<'_, M>) {
         let Some(syncing) = self.syncing.get_mut(&link) else { return };
         let Some(handler) = self.handlers.get_mut(&link) else { return };
         for (zxid, proposal) in self.outstanding.range_mut(syncing.forward_after.next()..) {
@@ -101,6 +101,9 @@ impl<M: Machine> Leader<M> {
             }
         }
         handler.enter(State::Forwarding, turn.now);
+        if let Some(oracle) = &mut core.oracle {
+            oracle.update_need(true);
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 
 use super::replicas::{Part, Replica};
 use super::{Node, tags};
+use crate::clients::selector::given_up_after;
 use crate::engine::ctx::Ctx;
 use crate::engine::flow::FlowProgress;
 use crate::engine::id::{FlowId, ProcessId};
@@ -43,7 +44,8 @@ impl Node {
         }
         let number = self.next();
         let conn = ctx.connect::<DataTransfer>(to, DATA_PORT);
-        let limit = ctx.arm(self.options.socket_timeout, Tag::with(tags::COPY, number));
+        let limit =
+            ctx.arm(given_up_after(self.options.socket_timeout), Tag::with(tags::COPY, number));
         self.copying.push(Copying { number, block, to, conn, flow: None, limit, asked_by });
     }
 
@@ -92,7 +94,8 @@ impl Node {
         ctx.send::<DataTransfer>(conn, Data::Write(write));
         ctx.cancel(self.copying[at].limit);
         let limit = self.options.write_timeout.times(u64::from(write.blocks.max(1)));
-        self.copying[at].limit = ctx.arm(limit, Tag::with(tags::COPY, self.copying[at].number));
+        self.copying[at].limit =
+            ctx.arm(given_up_after(limit), Tag::with(tags::COPY, self.copying[at].number));
         if asked_by.is_some() {
             let bytes = u32::try_from(so_far).unwrap_or(u32::MAX);
             let all = Data::Packet { number: next, bytes, last: true };

@@ -7,6 +7,7 @@
 
 use super::replicas::{Replica, Replicas};
 use super::{Node, tags};
+use crate::clients::selector::given_up_after;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Tag, Timer};
@@ -64,7 +65,7 @@ impl Node {
             let patience =
                 written.unwrap_or_default().saturating_add(SimDuration::from_millis(extension));
             let to = Some(ctx.connect::<DataTransfer>(next, DATA_PORT));
-            let silence = ctx.arm(patience, Tag::with(tags::MIRROR, number));
+            let silence = ctx.arm(given_up_after(patience), Tag::with(tags::MIRROR, number));
             Mirror { process: next, conn: to, patience, silence }
         });
         let (awaited, last) = (0, None);
@@ -257,7 +258,8 @@ impl Receiver {
     fn hears(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(mirror) = &mut self.mirror {
             ctx.cancel(mirror.silence);
-            mirror.silence = ctx.arm(mirror.patience, Tag::with(tags::MIRROR, self.number));
+            mirror.silence =
+                ctx.arm(given_up_after(mirror.patience), Tag::with(tags::MIRROR, self.number));
         }
     }
 }

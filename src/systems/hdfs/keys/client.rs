@@ -181,6 +181,15 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/client",
     }
+    /// Whether measured clients of the namespace end unless their nameservice has a proxy provider
+    /// with its package, as real ones do; else they take `ConfiguredFailoverProxyProvider`.
+    HADR_CLIENT_NEEDS_PROVIDER: bool {
+        name: "hadr.client.needs-provider",
+        unit: Plain,
+        stock: &[(HADOOP_3_4, false)],
+        sweep: (false, true),
+        mechanism: "hdfs/client",
+    }
     /// How much a measured client writes into a file; assumption.
     HADR_CLIENT_FILE_BYTES: u64 {
         name: "hadr.client.file-bytes",

@@ -204,6 +204,15 @@ key_table! {
         sweep: (ms(0), ms(10_000)),
         mechanism: "hdfs/haadmin",
     }
+    /// The processes whose hosts stand in `ha.zookeeper.quorum`, servers or not, with commas;
+    /// empty: the servers. Of the simulator.
+    HADR_ZKFC_SERVERS: &'static str {
+        name: "hadr.zkfc.servers",
+        unit: Plain,
+        stock: &[(HADOOP_3_4, "")],
+        sweep: ("", ""),
+        mechanism: "hdfs/zkfc",
+    }
     /// A controller's own work before it fences, promotes or demotes: code that runs for the first
     /// time, new proxies. 4 to 139 ms were measured on a busy machine. Of the simulator.
     HADR_ZKFC_CALLBACK_WORK: SimDuration {

@@ -336,6 +336,24 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/namenode-rpc",
     }
+    /// Where the HTTP port is opened; empty: at the NameNode's HTTP address.
+    DFS_NAMENODE_HTTP_BIND_HOST: &'static str {
+        name: "dfs.namenode.http-bind-host",
+        suffix: NameNode,
+        unit: Plain,
+        stock: &[(HADOOP_3_4, "")],
+        sweep: ("", ""),
+        mechanism: "hdfs/image-transfer",
+    }
+    /// Whether a NameNode's HTTP address names a host other than its own, on which nobody listens.
+    /// Of the simulator.
+    HADR_NAMENODE_HTTP_ELSEWHERE: bool {
+        name: "hadr.namenode.http-elsewhere",
+        unit: Plain,
+        stock: &[(HADOOP_3_4, false)],
+        sweep: (false, true),
+        mechanism: "hdfs/image-transfer",
+    }
     /// Threads that serve controllers and DataNodes where a service address is set.
     DFS_NAMENODE_SERVICE_HANDLER_COUNT: u64 {
         name: "dfs.namenode.service.handler.count",

@@ -84,6 +84,7 @@ pub(crate) struct Options {
     pub(crate) image_rate: Option<u64>,
     pub(crate) bootstrap_rate: Option<u64>,
     pub(crate) image_timeout: SimDuration,
+    pub(super) http_port: HttpPort,
     pub(crate) safe_mode: SafeModeOptions,
     pub(crate) not_active_in_safe_mode: bool,
     pub(crate) automatic_failover: bool,
@@ -103,6 +104,27 @@ pub(crate) struct Options {
     pub(crate) rules: Rules,
     pub(super) blocks: BlocksOptions,
     pub(crate) costs: Costs,
+}
+
+/// `NameNode.getHttpServerBindAddress`: what comes of opening it.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum HttpPort {
+    /// It is where others look for it.
+    Found,
+    /// It is open, and others call another host.
+    Missed,
+    /// The address is not this host's.
+    Unbound,
+}
+
+impl HttpPort {
+    fn read(config: &Config) -> HttpPort {
+        match config.get(keys::HADR_NAMENODE_HTTP_ELSEWHERE) {
+            false => HttpPort::Found,
+            true if config.get(keys::DFS_NAMENODE_HTTP_BIND_HOST).is_empty() => HttpPort::Unbound,
+            true => HttpPort::Missed,
+        }
+    }
 }
 
 /// How long its own work takes.
@@ -151,6 +173,7 @@ impl Options {
         let trash_interval = minutes(keys::FS_TRASH_INTERVAL);
         let trash_period = minutes(keys::FS_TRASH_CHECKPOINT_INTERVAL);
         Options {
+            http_port: HttpPort::read(config),
             asynclogging: config.get(keys::DFS_NAMENODE_EDITS_ASYNCLOGGING),
             queue_limit: usize::try_from(queue).unwrap_or(usize::MAX).max(EDITS_PER_CALL_MAX),
             edits_dir_minimum: count(keys::DFS_NAMENODE_EDITS_DIR_MINIMUM),

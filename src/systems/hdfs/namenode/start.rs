@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::loading::LoadEnd;
+use super::options::HttpPort;
 use super::procedures::{Caller, ProcedureKind};
 use super::shared_edits::Tool;
 use super::shared_journal::SharedJournal;
@@ -58,7 +59,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     pub(super) fn on_jvm_started(&mut self, ctx: &mut Ctx<'_>) {
         if self.tool.is_none() {
-            ctx.listen::<NnHttp>(Port(HTTP_PORT));
+            match self.options.http_port {
+                HttpPort::Found => ctx.listen::<NnHttp>(Port(HTTP_PORT)),
+                HttpPort::Missed => {}
+                HttpPort::Unbound => return self.terminate("BindException: the HTTP address", ctx),
+            }
         }
         match storage::newest(ctx) {
             Some(image) => {

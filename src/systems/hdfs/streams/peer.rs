@@ -6,6 +6,7 @@
 //! (3.4.1).
 
 use super::SILENCE;
+use crate::clients::selector::given_up_after;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Slot, Tag, Timer};
@@ -47,7 +48,7 @@ impl Peer {
         self.close(ctx);
         self.conn = Some(ctx.connect::<DataTransfer>(to, DATA_PORT));
         self.patience = patience;
-        self.silence = ctx.arm(to_connect, Tag::with(SILENCE, self.number));
+        self.silence = ctx.arm(given_up_after(to_connect), Tag::with(SILENCE, self.number));
     }
 
     /// Goes on over a connection of an earlier reader.
@@ -65,7 +66,7 @@ impl Peer {
 
     fn wait(&mut self, ctx: &mut Ctx<'_>) {
         ctx.cancel(self.silence);
-        self.silence = ctx.arm(self.patience, Tag::with(SILENCE, self.number));
+        self.silence = ctx.arm(given_up_after(self.patience), Tag::with(SILENCE, self.number));
     }
 
     pub(super) fn send(&self, data: Data, ctx: &mut Ctx<'_>) {
