@@ -29,7 +29,6 @@ const NO_PROVIDER: Rule = Rule {
     title: "clients cannot find the nameservice",
     because: "without a proxy provider a client takes the nameservice's id for the name of a host, \
               which does not exist (NameNodeProxiesClient)",
-    shown: false,
 };
 const ONE_NAMENODE: Rule = Rule {
     id: "clients/one-namenode",
@@ -37,14 +36,12 @@ const ONE_NAMENODE: Rule = Rule {
     title: "clients are told of one NameNode only",
     because: "a path without a nameservice goes to fs.defaultFS; a host there is one NameNode, \
               whichever is active",
-    shown: true,
 };
 const IMPATIENT: Rule = Rule {
     id: "clients/impatient",
     severity: Severity::Warning,
     title: "clients give up before a failover ends",
     because: "a call fails after so many failovers, with a doubling pause between them",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -70,7 +67,17 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     // A provider without a suffix is nobody's.
     let key = service.suffixed(PROVIDER);
-    if let Some(said) = design.all_of(PROVIDER).find(|said| said.key == key) {
+    let mended = |finding: Finding, consequence: &str, exception, class: String| {
+        let drill =
+            Drill::new("clients start", Load::Writers(service.name), &[], Shows::Thrown(exception));
+        let drill = drill
+            .set(hadoop("hadr.client.needs-provider", "true"))
+            .advice(vec![hadoop(&key, &class)]);
+        Some(finding.says(consequence, format!("{key} = {class}")).shown_by(drill))
+    };
+    if let Some(said) =
+        design.all_of(PROVIDER).find(|said| said.key == key && !said.value.is_empty())
+    {
         let class = match said.value.as_str() {
             class if class.contains(['.', '$']) => return None,
             class if class.ends_with("Provider") => format!("{PACKAGE}.{class}"),
@@ -79,7 +86,7 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
         let consequence =
             "Without its package no class is found: every client with this file fails.";
         let finding = Finding::about(&NO_PROVIDER, Some(said));
-        return Some(finding.says(consequence, format!("{key} = {class}")));
+        return mended(finding, consequence, "ClassNotFoundException", class);
     }
     let name = service.name.unwrap_or_default();
     let services = nameservices(design);
@@ -103,7 +110,7 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
     let consequence = format!(
         "{why}: every client of {name} with this file fails with UnknownHostException: {name}."
     );
-    Some(finding.says(consequence, format!("{key} = {PACKAGE}.{CONFIGURED}")))
+    mended(finding, &consequence, "UnknownHostException", format!("{PACKAGE}.{CONFIGURED}"))
 }
 
 fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Finding> {

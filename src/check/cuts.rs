@@ -62,6 +62,10 @@ pub(super) fn to_elect(design: &Design<'_>, servers: &[&Placed]) -> Vec<Need> {
     if servers.is_empty() || voters::stand_alone(design) {
         return Vec::new(); // nobody elects anybody
     }
+    let alone = voters::go_on_alone(design, servers);
+    if !alone.is_empty() {
+        return vec![one(&alone)];
+    }
     let host_of = |id: usize| {
         let name = format!("zk{id}"); // as an import names them
         servers.iter().find(|server| server.name == name).map(|server| server.host)

@@ -18,7 +18,6 @@ const ONE_RACK: Rule = Rule {
     title: "nobody tells the NameNodes which rack a DataNode is in",
     because: "without net.topology.script.file.name all DataNodes are in /default-rack, and any \
               three of them may get the copies of a block",
-    shown: true,
 };
 const UNSYNCED: Rule = Rule {
     id: "data/blocks-in-memory",
@@ -26,7 +25,6 @@ const UNSYNCED: Rule = Rule {
     title: "a power cut takes the newest blocks",
     because: "a DataNode acknowledges what its kernel has in memory; Linux writes that to the disk \
               half a minute later, unless dfs.datanode.synconclose asks for it at once",
-    shown: true,
 };
 const SILENT: Rule = Rule {
     id: "data/silent-datanode",
@@ -34,7 +32,6 @@ const SILENT: Rule = Rule {
     title: "one silent DataNode holds writers up for a quarter of an hour",
     because: "the NameNode goes on giving it to writers until it is dead (630 s, and up to 305 s \
               more), and each new file waits for dfs.client.socket-timeout",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {

@@ -10,6 +10,7 @@ use super::design::{Design, Nameservice, Origin};
 use super::drill::{Drill, Load, Shows, fault, hadoop, zookeeper};
 use super::finding::{Finding, Rule, Severity};
 use super::voters;
+use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 
 const NO_SYNC: Rule = Rule {
@@ -17,7 +18,6 @@ const NO_SYNC: Rule = Rule {
     severity: Severity::Lethal,
     title: "ZooKeeper acknowledges what is not on a disk",
     because: "with forceSync=no a transaction is acknowledged out of the page cache (C08)",
-    shown: true,
 };
 const TRUST_EMPTY: Rule = Rule {
     id: "disks/zookeeper-trusts-empty",
@@ -25,7 +25,6 @@ const TRUST_EMPTY: Rule = Rule {
     title: "a ZooKeeper server that lost its snapshots is believed",
     because: "the switch is for one upgrade; left on, a server with a log and no snapshot starts \
               and votes (C09)",
-    shown: true,
 };
 const TEMPORARY: Rule = Rule {
     id: "disks/temporary-directory",
@@ -33,7 +32,6 @@ const TEMPORARY: Rule = Rule {
     title: "data that must last lie below /tmp",
     because: "/tmp is emptied by a reboot, or by a job that removes old files; Hadoop's stock \
               directories lie there (C08)",
-    shown: true,
 };
 const DIRECTORY: Rule = Rule {
     id: "disks/shared-directory",
@@ -41,14 +39,12 @@ const DIRECTORY: Rule = Rule {
     title: "shared edits in a directory",
     because: "the path must be the same mount on every NameNode's host, and nothing checks that it \
               is; the filer behind it is one more thing to fail",
-    shown: true,
 };
 const ONE_REPLICA: Rule = Rule {
     id: "disks/one-replica",
     severity: Severity::Warning,
     title: "one copy of each block",
     because: "a block lies on one disk of one DataNode, and there is nothing to copy it from again",
-    shown: true,
 };
 const FEW_EDITS: Rule = Rule {
     id: "disks/few-edits-kept",
@@ -56,7 +52,6 @@ const FEW_EDITS: Rule = Rule {
     title: "edits are removed before a third NameNode has read them",
     because: "a checkpoint purges all but dfs.namenode.num.extra.edits.retained; who was down \
               meanwhile finds a gap and ends itself (C13)",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -219,7 +214,9 @@ fn shared_directory(design: &Design<'_>) -> Option<Finding> {
     };
     let lost = [fault("power-loss", &filer.name, "10s", "never")];
     let injury = "the filer behind the mount loses power";
-    Some(finding.shown_by(Drill::new(injury, Load::Writers(service), &lost, Shows::Outage)))
+    // Not `Outage`: a repeated call that finds its own unsynced edit is answered.
+    let shows = Shows::Trouble(SimDuration::from_secs(280));
+    Some(finding.shown_by(Drill::new(injury, Load::Writers(service), &lost, shows)))
 }
 
 fn one_replica(design: &Design<'_>) -> Option<Finding> {

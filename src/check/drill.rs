@@ -69,6 +69,12 @@ pub enum Shows {
     TwoActives,
     /// Servers of an ensemble hold different data after the same transaction.
     Diverged,
+    /// Two servers of an ensemble commit transactions of their own.
+    TwoLeaders,
+    /// A controller that loses its connection to ZooKeeper has none for so long.
+    Adrift(SimDuration),
+    /// A process ends with this exception.
+    Thrown(&'static str),
     /// A director keeps a dead server in its table for so long.
     DeadKept(SimDuration),
     /// A line does nothing: the run is that of the control, event for event.
@@ -250,6 +256,14 @@ impl Drill {
         }
     }
 
+    /// A lost host, in whose failover a line changes nothing: the run is that of `control`.
+    pub(super) fn unheard(of: Option<&str>, control: String) -> Drill {
+        let lost = [fault("power-loss", "active-namenode", "10s", "never")];
+        let injury = "the active NameNode's host loses power";
+        let drill = Drill::new(injury, Load::Writers(of), &lost, Shows::NoEffect);
+        Drill { control: Some(control), spared: None, ..drill }
+    }
+
     /// With a value more.
     pub(super) fn set(mut self, set: String) -> Drill {
         self.sets.push(set);
@@ -261,18 +275,27 @@ impl Drill {
         Drill { advice: Some(sets), ..self }
     }
 
+    /// Puts a fault before those of each of its runs.
+    pub(super) fn begin_with(&mut self, fault: &str) {
+        let sets =
+            self.sets.iter_mut().chain(self.advice.iter_mut().flatten()).chain(&mut self.spared);
+        for set in sets.filter(|set| set.starts_with(FAULTS)) {
+            *set = set.replacen('[', &format!("[{fault},"), 1);
+        }
+    }
+
     /// What of its advice other drills may add to theirs. A line that is merely heard may make
     /// things worse.
     pub(super) fn changes(&self) -> impl Iterator<Item = &String> {
         let advice = self.advice.iter().flatten().filter(|_| self.control.is_none());
-        // What one drill does to its faults is no change of the design.
-        advice.filter(|set| !set.starts_with(FAULTS))
+        // What one drill does to its faults or its length is no change of the design.
+        advice.filter(|set| !set.starts_with(FAULTS) && !set.starts_with("run."))
     }
 
     /// Runs it as the design is, then with the advice carried out; if that is not enough, with
     /// the advice of all `other` findings too. `None`: what it shows has another cause as well,
     /// and proves nothing of this one: it comes without the last fault, or the others' advice
-    /// alone ends it.
+    /// alone ends it. Or another finding hides it: it comes once their advice is carried out.
     ///
     /// # Errors
     /// What the runs refuse.
@@ -286,6 +309,9 @@ impl Drill {
             Ok::<Told, String>(Told { seen, what, sets })
         };
         let as_written = tell(self.sets.clone())?;
+        if !as_written.seen && tell([other, &self.sets].concat())?.seen {
+            return Ok(None);
+        }
         let Some(advice) = &self.advice else {
             let spared = self.spared.iter().map(std::slice::from_ref);
             let spared = spared.map(|spared| tell([&self.sets[..], spared].concat())).next();
@@ -389,6 +415,9 @@ impl Drill {
                 let who = if seen { "a server" } else { "no server" };
                 (seen, format!("{who} takes part with other data than the rest"))
             }
+            Shows::TwoLeaders => two_leaders(record),
+            Shows::Adrift(least) => adrift(record, least),
+            Shows::Thrown(exception) => thrown(record, exception),
             Shows::ImageLate(least) => image_late(record, least),
             Shows::DeadKept(least) => dead_kept(record, least),
             Shows::NoEffect => no_effect(control == Some(record.digest), found),
@@ -417,6 +446,36 @@ fn dual_belief(record: &Record, (one, two): (&str, &str)) -> (bool, String) {
     match both.max().filter(|longest| !longest.is_zero()) {
         None => (false, one.to_string()),
         Some(longest) => (true, format!("{two} for {} s", seconds(longest))),
+    }
+}
+
+/// A leader that is cut off believes in itself for some ticks even beside a majority.
+fn two_leaders(record: &Record) -> (bool, String) {
+    let is_split = record.violations.iter().any(|one| one.property.starts_with("log/"));
+    match is_split {
+        true => dual_belief(record, ("one server at a time leads", "two servers lead and commit")),
+        false => (false, "one server at a time commits".to_string()),
+    }
+}
+
+/// The longest time from a lost connection to that controller's next step.
+fn adrift(record: &Record, least: SimDuration) -> (bool, String) {
+    let lines = &record.timeline;
+    let losses =
+        lines.iter().enumerate().filter(|(_, line)| line.what.starts_with("cannot know who"));
+    let spans = losses.filter_map(|(at, lost)| {
+        let mut later =
+            lines[at..].iter().filter(|line| lost.at < line.at && line.what != lost.what);
+        Some(later.find(|line| line.who == lost.who)?.at.since(lost.at))
+    });
+    let longest = spans.max().unwrap_or_default();
+    (least <= longest, format!("it is without a server for up to {} s", seconds(longest)))
+}
+
+fn thrown(record: &Record, exception: &str) -> (bool, String) {
+    match record.exits.iter().find(|exit| exit.reason.starts_with(exception)) {
+        Some(exit) => (true, format!("{} ends with {exception}", exit.process)),
+        None => (false, format!("nobody ends with {exception}")),
     }
 }
 

@@ -10,7 +10,9 @@ use super::Family;
 use super::design::{Design, Nameservice, Origin};
 use super::drill::{Drill, Load, Shows, fault, hadoop};
 use super::finding::{Finding, Rule, Severity};
+use super::timeouts::{SESSION, granted};
 use super::{fencing, places, voters};
+use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 use crate::scenario::import::{host_and_port, same_host};
 
@@ -24,14 +26,12 @@ const MANUAL: Rule = Rule {
     title: "nobody replaces a dead NameNode",
     because: "without automatic failover NameNodes start as standbys and stay what they are until \
               somebody runs `hdfs haadmin`",
-    shown: true,
 };
 const ALONE: Rule = Rule {
     id: "failover/one-namenode",
     severity: Severity::Warning,
     title: "one NameNode, and none to replace it",
     because: "a Secondary NameNode writes checkpoints; it serves nobody",
-    shown: true,
 };
 const QUORUM_UNREADABLE: Rule = Rule {
     id: "failover/zookeeper-unreachable",
@@ -39,7 +39,6 @@ const QUORUM_UNREADABLE: Rule = Rule {
     title: "the controllers cannot read their list of ZooKeeper servers",
     because: "the list is parted by commas; anything else becomes part of a host's name, and a \
               controller that does not connect at its start ends itself",
-    shown: true,
 };
 const STRANGERS: Rule = Rule {
     id: "failover/zookeeper-strangers",
@@ -47,7 +46,6 @@ const STRANGERS: Rule = Rule {
     title: "the controllers call servers that zoo.cfg does not know",
     because: "a client tries the hosts of its list in random order and waits for each that does \
               not answer",
-    shown: false,
 };
 const SAFEMODE: Rule = Rule {
     id: "failover/waits-for-safe-mode",
@@ -55,7 +53,6 @@ const SAFEMODE: Rule = Rule {
     title: "no NameNode becomes active in safe mode",
     because: "in safe mode monitorHealth fails and the controllers stay out of the election; \
               after a start of the whole cluster every NameNode is in safe mode (C10)",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -133,11 +130,7 @@ fn manual(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
         None => Finding::missing(&MANUAL, design.first_of(&[&namenodes, "namenode", "zkfc"])),
     };
     let first = &service.namenodes[0].name;
-    let promoted = format!(
-        "{{kind=\"admin\",target=\"{first}\",command=\"haadmin-transition-to-active\",\
-         arguments=[\"{first}\"],at=\"0s\"}}"
-    );
-    let faults = [promoted, fault("kill", first, "40s", "never")];
+    let faults = [fault("kill", first, "40s", "never")];
     let injury = "an operator makes the first NameNode active, and it is killed";
     let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Outage);
     let drill = drill.set(hadoop(&reads.name, "false"));
@@ -162,6 +155,18 @@ fn manual(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     // Controllers that stand there end themselves, and take the operator's command for theirs.
     let has_controllers = design.of_role("zkfc").next().is_some();
     Some(if has_controllers { finding } else { finding.shown_by(drill) })
+}
+
+/// The commands without which a design has no active NameNode.
+pub(super) fn promotions(design: &Design<'_>) -> Vec<String> {
+    let promotion = |service: &Nameservice<'_>| {
+        let first = &service.namenodes[0].name;
+        format!(
+            "{{kind=\"admin\",target=\"{first}\",command=\"haadmin-transition-to-active\",\
+             arguments=[\"{first}\"],at=\"0s\"}}"
+        )
+    };
+    design.nameservices().iter().filter(|service| !service.automatic).map(promotion).collect()
 }
 
 fn unreachable_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
@@ -215,7 +220,9 @@ fn strangers(design: &Design<'_>) -> Option<Finding> {
     let known: Vec<&str> = hosts.iter().copied().chain(listed).collect();
     let named = quorum.value.split('/').next().unwrap_or_default().split(',').map(str::trim);
     let named = named.map(|one| if is_run_together(one) { one } else { host_and_port(one).0 });
-    let strange = named.filter(|host| !known.iter().any(|known| same_host(known, host)));
+    let named: Vec<&str> = named.collect();
+    let strange =
+        named.iter().copied().filter(|host| !known.iter().any(|known| same_host(known, host)));
     let strange: Vec<&str> = strange.filter(|host| !host.is_empty()).collect();
     let count = quorum.value.split(',').count();
     // One name may stand for all of them, and a server's own line may have none.
@@ -223,13 +230,59 @@ fn strangers(design: &Design<'_>) -> Option<Finding> {
         return None;
     }
     let names = strange.join(", ");
-    Some(Finding::about(&STRANGERS, Some(quorum)).says(
+    let drill = round_of_the_list(design, &named, &strange);
+    Some(Finding { drill, ..Finding::about(&STRANGERS, Some(quorum)) }.says(
         format!(
             "{names}: no server of zoo.cfg. A controller that loses its server may spend \
              1/{count} of its session on each such host."
         ),
         format!("{} = the hosts of zoo.cfg: {}", quorum.name, hosts.join(",")),
     ))
+}
+
+/// The order of a list is drawn; who loses each of its servers in turn comes by every host.
+fn round_of_the_list(design: &Design<'_>, named: &[&str], strange: &[&str]) -> Option<Drill> {
+    const LIST: &str = "hadr.zkfc.servers";
+    /// Any process that is no server, on a host of its own.
+    const STRANGER: &str = "zkowner1";
+    let services = design.nameservices();
+    let service = services.iter().find(|service| works(design, service))?;
+    let controller = design.of_role("zkfc").find(|one| one.group.as_deref() == service.name)?;
+    let process = |host: &&str| {
+        let server = service.servers.iter().find(|one| same_host(design.host(one), host));
+        server.map(|one| one.name.as_str()).or(strange.contains(host).then_some(STRANGER))
+    };
+    let list: Vec<&str> = named.iter().map(process).collect::<Option<_>>()?;
+    let (least, most) = granted(design)?;
+    let session = design.reads(controller, SESSION).span?.max(least).min(most);
+    let share = session.scaled(1, list.len() as u64);
+    // A client pauses for up to a second, and for another one before the server that it has lost.
+    let pauses = SimDuration::from_millis(if service.servers.len() == 1 { 2_200 } else { 1_200 });
+    if share < pauses {
+        return None;
+    }
+    let at = |nth: usize| session.times(2 * nth as u64 + 1);
+    let reset = |nth| {
+        let ping = "kind=\"message-lost\",message=\"ZkClient.ping\",nth=1";
+        format!(
+            "{{{ping},target=\"{}\",at=\"{}s\",give_up=\"{session}s\"}}",
+            controller.name,
+            at(nth)
+        )
+    };
+    let resets = list.len() - strange.len();
+    let faults = Vec::from_iter(
+        [fault("power-loss", STRANGER, "0s", "never")].into_iter().chain((0..resets).map(reset)),
+    );
+    let injury = "such a host is silent, and a controller loses each of its servers in turn";
+    let drill = Drill::new(injury, Load::Readers(service.name), &faults, Shows::Adrift(share));
+    let sets = [
+        "topology.roles.zk-owner=1".to_string(),
+        hadoop(LIST, &list.join(",")),
+        format!("run.stability={}s", at(1)),
+        format!("run.horizon={}s", at(resets + 2)),
+    ];
+    Some(sets.into_iter().fold(drill, Drill::set).advice(vec![hadoop(LIST, "")]))
 }
 
 fn waits_for_safe_mode(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {

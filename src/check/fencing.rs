@@ -23,7 +23,6 @@ const MISSING: Rule = Rule {
     title: "automatic failover without a fencing method",
     because: "a failover controller ends itself at its start (ERR_CODE_NO_FENCER), although a \
               quorum journal needs no fencing to keep the edits safe",
-    shown: true,
 };
 const UNREADABLE: Rule = Rule {
     id: "fencing/unreadable",
@@ -31,7 +30,6 @@ const UNREADABLE: Rule = Rule {
     title: "a fencing method that cannot be read",
     because: "methods stand one a line; what is neither sshfence(…) nor shell(…) is taken for a \
               Java class, and without that class the controller does not start (NodeFencer)",
-    shown: true,
 };
 const ALWAYS_FAILS: Rule = Rule {
     id: "fencing/always-fails",
@@ -39,7 +37,6 @@ const ALWAYS_FAILS: Rule = Rule {
     title: "every fencing method fails",
     because: "without a successful method nobody is promoted in the place of an active that \
               did not give way by itself (ZKFailoverController.doFence)",
-    shown: true,
 };
 const SSH_ALONE: Rule = Rule {
     id: "fencing/ssh-alone",
@@ -47,7 +44,6 @@ const SSH_ALONE: Rule = Rule {
     title: "ssh is the only way to fence",
     because: "a host without power or network answers no ssh, and without a successful method \
               nobody is promoted; the controller tries again for ever (C02)",
-    shown: true,
 };
 const SSH_WITHOUT_KEY: Rule = Rule {
     id: "fencing/ssh-without-key",
@@ -55,7 +51,6 @@ const SSH_WITHOUT_KEY: Rule = Rule {
     title: "sshfence cannot log in",
     because: "sshfence has no password: it logs in with dfs.ha.fencing.ssh.private-key-files or \
               not at all",
-    shown: true,
 };
 const UNFENCED_DIRECTORY: Rule = Rule {
     id: "fencing/shared-directory-unfenced",
@@ -63,7 +58,6 @@ const UNFENCED_DIRECTORY: Rule = Rule {
     title: "a shared directory whose old writer nobody stops",
     because: "a directory knows no epochs: only fencing keeps a second NameNode from writing into \
               the same log (C01)",
-    shown: true,
 };
 const NOBODY_FENCED: Rule = Rule {
     id: "fencing/nobody-fenced",
@@ -71,7 +65,6 @@ const NOBODY_FENCED: Rule = Rule {
     title: "the old active is never stopped",
     because: "the journals refuse its edits, but no one tells it: it answers reads until its next \
               write (C01)",
-    shown: true,
 };
 const SCRIPT: Rule = Rule {
     id: "fencing/script-unknown",
@@ -79,7 +72,6 @@ const SCRIPT: Rule = Rule {
     title: "whether fencing works depends on a script that is not here",
     because: "shell(…) succeeds if its command exits with 0, and has no time-out \
               (ShellCommandFencer)",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -401,9 +393,9 @@ impl Fencing<'_> {
         );
         let cut = format!(
             "{{kind=\"cut\",{ACTIVE},from=[\"zookeeper\",\"standby-namenode\"],at=\"10s\",\
-             for=\"60s\"}}"
+             for=\"4m\"}}"
         );
-        let injury = "the active NameNode is cut from ZooKeeper and its peer for a minute";
+        let injury = "the active NameNode is cut from ZooKeeper and its peer for four minutes";
         let drill = Drill::new(injury, self.writers(), &[cut], Shows::TwoWriters);
         self.shown(finding, drill.advice(self.with("sshfence").1))
     }
@@ -439,8 +431,9 @@ impl Fencing<'_> {
         }
         let paused = [fault("pause", "active-namenode", "10s", "100s")];
         let readers = Load::Readers(self.service.name);
-        let injury = "the active NameNode is paused for 100 s";
+        let injury = "the active NameNode is paused for 100 s, and its clients wait";
         let drill = Drill::new(injury, readers, &paused, Shows::StaleReads);
+        let drill = drill.set("override.hdfs-client.ipc.client.rpc-timeout.ms=120000".to_string());
         self.shown(finding, drill.advice(advice))
     }
 

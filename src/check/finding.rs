@@ -30,8 +30,6 @@ pub struct Rule {
     pub title: &'static str,
     /// Why that is so: upstream's mechanism.
     pub because: &'static str,
-    /// Whether a scenario can show the consequence: then every finding carries it.
-    pub shown: bool,
 }
 
 /// A rule that applies.

@@ -9,11 +9,12 @@ use std::ops::RangeInclusive;
 
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
-use super::drill::{Drill, Load, Shows, fault, hadoop};
-use super::failover::outlives_a_host;
+use super::drill::{Drill, FAULTS, Load, Shows, fault, hadoop};
+use super::failover::{outlives_a_host, works};
 use super::finding::{Finding, Rule, Severity};
 use super::names::SUFFIXED;
 use super::timeouts::{SESSION, granted};
+use super::tried::ended_by;
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 use crate::scenario::complaint::distance;
@@ -24,7 +25,6 @@ const MISSPELT: Rule = Rule {
     title: "a key that is almost one",
     because: "Hadoop and ZooKeeper read the keys that they know, in upper and lower case as \
               written, and say nothing of others",
-    shown: true,
 };
 pub(super) const NO_NUMBER: Rule = Rule {
     id: "keys/not-a-number",
@@ -32,21 +32,18 @@ pub(super) const NO_NUMBER: Rule = Rule {
     title: "a time-out that cannot be read",
     because: "most spans are whole numbers below 2^31 (Configuration.getInt); only some may have a \
               unit (getTimeDuration)",
-    shown: false,
 };
 const OTHER_RELEASE: Rule = Rule {
     id: "keys/other-release",
     severity: Severity::Note,
     title: "a key of another release",
     because: "the release at hand does not read it",
-    shown: false,
 };
 const OVERRULED: Rule = Rule {
     id: "keys/overruled",
     severity: Severity::Note,
     title: "a value that another one overrules",
     because: "of two equal keys the later counts, unless the first is final",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -107,7 +104,10 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
             match base(&hadoop, name) {
                 Some(Some(only)) => {
                     let has = release.is_none_or(|release| release.ends_with(only));
-                    found.extend((!has).then(|| other_release(said, only)));
+                    found.extend((!has).then(|| Finding {
+                        drill: service.and_then(|of| not_of_this_release(design, of, said)),
+                        ..other_release(said, only)
+                    }));
                 }
                 Some(None) => {}
                 None => {
@@ -142,13 +142,35 @@ fn unread(design: &Design<'_>) -> Vec<Finding> {
         let is_taken = move |text: &str| row.upstream_takes(text) || mysql_takes(text);
         design.all_of(row.name()).filter(move |said| !is_taken(&said.value))
     });
+    let is_as_tried = design.nameservices().iter().any(|one| one.automatic && one.filer.is_none());
     let finding = |said: &Said| {
-        let consequence = "Whoever reads it fails with a NumberFormatException: at its start, or \
-                           only in the failover that needs it.";
+        let ended = ended_by(&said.key).filter(|_| is_as_tried);
+        let consequence = match ended {
+            Some((_, who)) => format!("The {who} do not start: NumberFormatException."),
+            None => "Whoever reads it fails with a NumberFormatException: at its start, or only \
+                     in the failover that needs it."
+                .to_string(),
+        };
         let instead = format!("{} = a whole number below 2147483648, without a unit", said.name);
-        Finding::about(&NO_NUMBER, Some(said)).says(consequence, instead)
+        let drill = ended.and_then(|ended| not_started(design, ended));
+        Finding { drill, ..Finding::about(&NO_NUMBER, Some(said)).says(consequence, instead) }
     };
     lines.map(finding).collect()
+}
+
+/// A fault stands for the line: the daemons of a role go down, and do not come up.
+fn not_started(design: &Design<'_>, (role, who): (&str, &str)) -> Option<Drill> {
+    let services = design.nameservices();
+    let service = services.iter().find(|service| works(design, service))?;
+    let mut injury = format!("the {who} are restarted, and end at once as real ones did");
+    let mut faults = vec![fault("kill", role, "10s", "never")];
+    if role != "namenode" {
+        injury.push_str("; then the active NameNode is killed");
+        faults.push(fault("kill", "active-namenode", "90s", "never"));
+    }
+    let drill = Drill::new(&injury, Load::Writers(service.name), &faults, Shows::Outage);
+    faults[0] = fault("kill", role, "10s", "1s");
+    Some(drill.advice(vec![format!("{FAULTS}[{}]", faults.join(","))]))
 }
 
 /// The row of a name, with a suffix of one or two ids or without.
@@ -200,6 +222,18 @@ fn other_release(said: &Said, only: &str) -> Finding {
     )
 }
 
+/// Of a key that the models of the other release read: the run is that of its stock value.
+fn not_of_this_release(
+    design: &Design<'_>,
+    service: &Nameservice<'_>,
+    said: &Said,
+) -> Option<Drill> {
+    let mut rows = design.words.sections.iter().flat_map(|section| section.keys);
+    let row = rows.find(|row| row.name() == said.key)?;
+    let stock = row.stock_text(design.scenario.settings.config_of(service.namenodes[0]).profile());
+    (stock != said.value).then(|| Drill::unheard(service.name, hadoop(&said.key, &stock)))
+}
+
 fn overruled(said: &Said, winner: &Said) -> Finding {
     let (value, at) = (&winner.value, &winner.at);
     Finding::about(&OVERRULED, Some(said)).says(
@@ -230,11 +264,7 @@ fn unheard(
     if one == other || (key == SESSION && given(one) == given(other)) {
         return None;
     }
-    let lost = [fault("power-loss", "active-namenode", "10s", "never")];
-    let injury = "the active NameNode's host loses power";
-    let drill = Drill::new(injury, Load::Writers(service.name), &lost, Shows::NoEffect);
-    let drill = Drill { control: Some(hadoop(key, counts)), ..drill };
-    Some(drill.advice(vec![hadoop(key, &said.value)]))
+    Some(Drill::unheard(service.name, hadoop(key, counts)).advice(vec![hadoop(key, &said.value)]))
 }
 
 #[cfg(test)]

@@ -97,9 +97,8 @@ pub fn check(design: &Design<'_>) -> Checked {
     if clients.any(|client| is_named(&client.name)) {
         findings.iter_mut().for_each(|finding| finding.drill = None);
     }
-    let drills = findings.iter_mut().filter_map(|finding| finding.drill.as_mut());
-    for advice in drills.filter_map(|drill| drill.advice.as_mut()) {
-        *advice = advice.iter().flat_map(|set| design.for_everybody(set)).collect();
+    for drill in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
+        fit(drill, design);
     }
     // Two nameservices that read the same words need to hear of them once.
     let mut told = Vec::new();
@@ -110,6 +109,16 @@ pub fn check(design: &Design<'_>) -> Checked {
         is_new
     });
     Checked { design: design.summary(), findings, goals: cuts::goals(design) }
+}
+
+/// What every drill needs in this design, whichever rule made it.
+fn fit(drill: &mut Drill, design: &Design<'_>) {
+    failover::promotions(design).iter().for_each(|command| drill.begin_with(command));
+    let Some(advice) = &mut drill.advice else { return };
+    *advice = advice.iter().flat_map(|set| design.for_everybody(set)).collect();
+    if drill.shows == drill::Shows::Outage && stock::clients_wait_for_tcp(design) {
+        advice.push("run.horizon=30m".to_string());
+    }
 }
 
 impl Checked {

@@ -8,21 +8,22 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use super::Family;
-use super::design::{Design, Origin};
-use super::drill::{Drill, FAULTS, Load, Shows, fault};
-use super::failover::works;
+use super::design::{Design, Nameservice, Origin};
+use super::drill::{Drill, FAULTS, Load, Shows, fault, hadoop};
+use super::failover::{outlives_a_host, works};
 use super::finding::{Finding, Rule, Severity};
+use super::timeouts::checkpoint;
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 use crate::scenario::complaint::nearest;
 use crate::scenario::import::{host_and_port, same_host};
+use crate::scenario::model::Placed;
 
 const NOBODY: Rule = Rule {
     id: "names/suffix-of-nobody",
     severity: Severity::Warning,
     title: "a key for a nameservice or NameNode that there is not",
     because: "a key with a suffix is read by the one whose id it names",
-    shown: false,
 };
 const TWO_HOSTS: Rule = Rule {
     id: "names/one-namenode-two-hosts",
@@ -30,7 +31,6 @@ const TWO_HOSTS: Rule = Rule {
     title: "a NameNode's addresses name two hosts",
     because: "checkpoints are uploaded, and NameNodes bootstrapped, over the HTTP address; calls \
               go to the RPC address",
-    shown: false,
 };
 
 const ADDRESSES_MOVE: Rule = Rule {
@@ -40,7 +40,6 @@ const ADDRESSES_MOVE: Rule = Rule {
     because: "a pod that is replaced keeps its name and gets another address; a JVM keeps the old \
               one for networkaddress.cache.ttl, 30 s by stock, and some connections for longer \
               (C11)",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -51,6 +50,9 @@ pub(super) const FAMILY: Family = Family {
 };
 
 const RPC: &str = "dfs.namenode.rpc-address";
+const SERVICE_RPC: &str = "dfs.namenode.servicerpc-address";
+const HTTP: &str = "dfs.namenode.http-address";
+const BIND_HOST: &str = "dfs.namenode.http-bind-host";
 /// A key of its own, although it looks like the one above with a suffix.
 const AUXILIARY: &str = "dfs.namenode.rpc-address.auxiliary-ports";
 const NAMENODES: &str = "dfs.ha.namenodes";
@@ -59,9 +61,9 @@ const PROVIDER: &str = "dfs.client.failover.proxy.provider";
 /// Keys that are written with the id of a nameservice, and mostly of a NameNode, behind them.
 pub(super) const SUFFIXED: &[&str] = &[
     RPC,
-    "dfs.namenode.http-address",
+    HTTP,
     "dfs.namenode.https-address",
-    "dfs.namenode.servicerpc-address",
+    SERVICE_RPC,
     "dfs.namenode.lifeline.rpc-address",
     "dfs.namenode.shared.edits.dir",
     NAMENODES,
@@ -101,9 +103,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
             found.extend(nobody(design, said, (*key, suffix), &services));
         }
     }
-    found.extend(
-        design.all_of("dfs.namenode.http-address").filter_map(|said| two_hosts(design, said)),
-    );
+    found.extend(design.all_of(HTTP).filter_map(|said| two_hosts(design, said)));
     found
 }
 
@@ -164,8 +164,12 @@ fn nobody(
     let named = |id: &str| format!("{before}{id}{behind}");
     let has = |id: &str| design.said.iter().any(|one| one.counts && one.name == named(id));
     let lacking: Vec<&str> = known.iter().map(String::as_str).filter(|id| !has(id)).collect();
+    let mut drill = None;
     let instead = match (nearest(wrong, &lacking), lacking.as_slice(), list) {
-        (Some(near), _, _) | (None, &[near], _) => format!("{} = {}", named(near), said.value),
+        (Some(near), _, _) | (None, &[near], _) => {
+            drill = meant_for(design, (key, &named(near)), said);
+            format!("{} = {}", named(near), said.value)
+        }
         (None, [], Some(list)) => {
             format!("{} = {},{wrong}, or no such line", list.name, list.value)
         }
@@ -173,7 +177,34 @@ fn nobody(
         (None, several, _) => format!("one of {}", several.join(", ")),
     };
     let consequence = format!("There is no {what} \"{wrong}\" here, so nobody reads this line.");
-    Some(Finding::about(&NOBODY, Some(said)).says(consequence, instead))
+    Some(Finding { drill, ..Finding::about(&NOBODY, Some(said)).says(consequence, instead) })
+}
+
+/// Of these keys a run feels the port for other daemons, if clients keep the handlers busy.
+fn meant_for(design: &Design<'_>, (key, name): (&str, &str), said: &Said) -> Option<Drill> {
+    let services = design.nameservices();
+    let (service, namenode) = owner(&services, key, name)?;
+    if key != SERVICE_RPC
+        || said.value.is_empty()
+        || !design.reads(namenode, key).stock
+        || !outlives_a_host(design, service)
+    {
+        return None;
+    }
+    let busy = [("dfs.namenode.handler.count", "1"), ("hadr.namenode.call-work", "3ms")];
+    let busy = busy.map(|(key, value)| hadoop(key, value));
+    let drill = busy.into_iter().fold(Drill::unheard(service.name, hadoop(name, "")), Drill::set);
+    Some(drill.advice(vec![hadoop(name, &said.value)]))
+}
+
+/// The NameNode whose ids follow a key in a name.
+fn owner<'a>(
+    services: &'a [Nameservice<'a>],
+    key: &str,
+    name: &str,
+) -> Option<(&'a Nameservice<'a>, &'a Placed)> {
+    let mut all = services.iter().flat_map(|of| of.namenodes.iter().map(move |one| (of, *one)));
+    all.find(|(of, one)| name == format!("{}.{}", of.suffixed(key), one.name))
 }
 
 fn two_hosts(design: &Design<'_>, http: &Said) -> Option<Finding> {
@@ -188,12 +219,36 @@ fn two_hosts(design: &Design<'_>, http: &Said) -> Option<Finding> {
         return None;
     }
     let own = rpc.value.rsplit_once(':').map_or(rpc.value.as_str(), |(host, _)| host);
-    let fails = match design.first_of(&["dfs.namenode.http-bind-host"]) {
+    let fails = match design.first_of(&[BIND_HOST]) {
         Some(_) => "while this NameNode is active it gets no image, and its edits pile up",
         None => "this NameNode cannot open its HTTP port, and does not start",
     };
-    Some(Finding::about(&TWO_HOSTS, Some(http)).says(
+    let drill = elsewhere(design, http);
+    Some(Finding { drill, ..Finding::about(&TWO_HOSTS, Some(http)) }.says(
         format!("Calls go to {other}, checkpoints to {one}. If these are two hosts, {fails}."),
         format!("{} = {own}:{}", http.name, port.unwrap_or("9870")),
     ))
+}
+
+fn elsewhere(design: &Design<'_>, http: &Said) -> Option<Drill> {
+    let services = design.nameservices();
+    let (service, namenode) = owner(&services, HTTP, &http.name)?;
+    let name = &namenode.name;
+    let drill = if design.reads(namenode, BIND_HOST).text.is_empty() {
+        Drill::new(
+            "the NameNodes start",
+            Load::Writers(service.name),
+            &[],
+            Shows::Thrown("BindException"),
+        )
+    } else if works(design, service) && services.len() == 1 {
+        let others = service.namenodes.iter().filter(|other| other.name != *name);
+        let away = Vec::from_iter(others.map(|other| fault("kill", &other.name, "0s", "20s")));
+        let injury = format!("{name} is active, and the standby makes a checkpoint");
+        checkpoint(design, service, &injury, &away).set("run.warm_up=15s".to_string())
+    } else {
+        return None;
+    };
+    let is = |elsewhere| format!("override.{name}.hadr.namenode.http-elsewhere={elsewhere}");
+    Some(drill.set(is(true)).advice(vec![is(false)]))
 }

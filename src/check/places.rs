@@ -19,14 +19,12 @@ const HOST: Rule = Rule {
     title: "one host holds what a failover needs",
     because: "a host takes all its daemons along: the active NameNode and the majority that would \
               let another one take over (C14)",
-    shown: true,
 };
 const RACK: Rule = Rule {
     id: "places/one-rack",
     severity: Severity::Warning,
     title: "one rack holds what a failover needs",
     because: "a rack has a switch and a power supply in common (C14)",
-    shown: true,
 };
 const SITE: Rule = Rule {
     id: "places/one-site",
@@ -34,14 +32,12 @@ const SITE: Rule = Rule {
     title: "one site holds a majority",
     because: "of two sites one always holds half of the voters or more; only a third one can keep \
               a majority when either is lost (C04)",
-    shown: true,
 };
 const DOMAIN: Rule = Rule {
     id: "places/one-domain",
     severity: Severity::Warning,
     title: "one feed, chiller or switch holds what a failover needs",
     because: "racks that depend on one thing fail as one, however many they are (C14)",
-    shown: true,
 };
 const ELECTION: Rule = Rule {
     id: "places/zookeeper-together",
@@ -49,7 +45,6 @@ const ELECTION: Rule = Rule {
     title: "one place holds a majority of the ZooKeeper servers",
     because: "without a majority nobody can take the lock; the active NameNode goes on, and is \
               not replaced if it fails (C14)",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {

@@ -28,7 +28,6 @@ const BEHIND: Rule = Rule {
     title: "the standby is minutes behind",
     because: "it reads finished segments only, looks every 60 s, and has the active finish one \
               every 120 s (EditLogTailer)",
-    shown: true,
 };
 const BESIDE_IMAGES: Rule = Rule {
     id: "stock/edits-beside-images",
@@ -36,7 +35,6 @@ const BESIDE_IMAGES: Rule = Rule {
     title: "edits wait for the disk that images are written to",
     because: "dfs.namenode.edits.dir is dfs.namenode.name.dir unless it is set; a roll of the log \
               waits for that disk with the namesystem locked (HDFS-17241)",
-    shown: true,
 };
 const WAITING: Rule = Rule {
     id: "stock/clients-wait",
@@ -44,7 +42,6 @@ const WAITING: Rule = Rule {
     title: "clients wait longer for a lost host than the failover takes",
     because: "a call in flight ends after 120 s without a byte in 3.4; in 3.3 there is no limit \
               but TCP's own, a quarter of an hour (ipc.client.rpc-timeout.ms)",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -118,6 +115,11 @@ fn images(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     // A scenario has one disk a host: the advice cannot be carried out there.
     let served = failover::works(design, service);
     Some(if served { finding.shown_by(drill) } else { finding })
+}
+
+/// Whether calls to a lost host end only when TCP gives it up, after a quarter of an hour.
+pub(super) fn clients_wait_for_tcp(design: &Design<'_>) -> bool {
+    design.of_role("namenode").any(|one| design.reads(one, RPC).span == Some(SimDuration::ZERO))
 }
 
 fn waiting(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {

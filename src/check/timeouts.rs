@@ -35,7 +35,6 @@ const OUTSIDE: Rule = Rule {
     title: "ZooKeeper does not grant the session that is asked for",
     because: "a server grants between minSessionTimeout and maxSessionTimeout, by stock 2 and 20 \
               ticks",
-    shown: true,
 };
 const OF_HADOOP_2: Rule = Rule {
     id: "timeouts/session-of-hadoop-2",
@@ -43,7 +42,6 @@ const OF_HADOOP_2: Rule = Rule {
     title: "a stock session that differs between releases, and is not granted in one",
     because: "where nothing is set, Hadoop 2 asks for 5 s and Hadoop 3 for 10 s; a server grants \
               between 2 and 20 ticks",
-    shown: true,
 };
 const SHORT: Rule = Rule {
     id: "timeouts/session-short",
@@ -51,7 +49,6 @@ const SHORT: Rule = Rule {
     title: "a session shorter than a pause",
     because: "a controller that is silent for its session has lost the lock, whether it is dead or \
               its host was busy (C06)",
-    shown: true,
 };
 const LONG: Rule = Rule {
     id: "timeouts/session-unlimited",
@@ -59,14 +56,12 @@ const LONG: Rule = Rule {
     title: "locks of the dead may live for long",
     because: "a client that dies keeps its ephemeral nodes for as long as it asked for, up to \
               maxSessionTimeout",
-    shown: true,
 };
 const HEALTH_SHORT: Rule = Rule {
     id: "timeouts/health-check-short",
     severity: Severity::Warning,
     title: "a health check that does not wait for a busy NameNode",
     because: "a collection of garbage or a held lock looks like death from outside (C07)",
-    shown: true,
 };
 const HEALTH_ENDLESS: Rule = Rule {
     id: "timeouts/health-check-endless",
@@ -74,14 +69,12 @@ const HEALTH_ENDLESS: Rule = Rule {
     title: "a health check that waits for ever",
     because: "0 is no limit: the kernel of a NameNode that hangs keeps the connection, and its \
               controller the lock (HealthMonitor, ipc.Client)",
-    shown: true,
 };
 const WRITE_SHORT: Rule = Rule {
     id: "timeouts/journal-write-short",
     severity: Severity::Warning,
     title: "a NameNode that ends itself at the first pause of the journals",
     because: "an edit without a majority in time is fatal to the NameNode (C07)",
-    shown: true,
 };
 const ORDER: Rule = Rule {
     id: "timeouts/rpc-before-journal",
@@ -89,7 +82,6 @@ const ORDER: Rule = Rule {
     title: "calls to the journals end before the patience for them does",
     because: "the RPC time-out counts for a NameNode's calls to JournalNodes as well; when it \
               fails them, there is nothing left to wait for (C07)",
-    shown: true,
 };
 const RETRY_SLOW: Rule = Rule {
     id: "timeouts/retry-slow",
@@ -97,7 +89,6 @@ const RETRY_SLOW: Rule = Rule {
     title: "every refused connection waits long for its repeat",
     because: "the pause is fixed; a failover spends it once on the dead NameNode before fencing, \
               and a writer on each JournalNode that is down",
-    shown: true,
 };
 const IMAGE_SLOW: Rule = Rule {
     id: "timeouts/image-slow",
@@ -105,7 +96,6 @@ const IMAGE_SLOW: Rule = Rule {
     title: "images travel slowly",
     because: "checkpoints and the return of a NameNode wait for the copy, each at a rate of its \
               own, and images grow with the namespace (ImageServlet, C20)",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -178,6 +168,27 @@ pub(super) fn granted(design: &Design<'_>) -> Option<(SimDuration, SimDuration)>
     let or =
         |written: SimDuration, ticks| if written.is_zero() { tick.times(ticks) } else { written };
     Some((or(span("minSessionTimeout"), 2), or(span("maxSessionTimeout"), 20)))
+}
+
+/// A checkpoint that is made soon, and that the active NameNode lacks for two minutes.
+pub(super) fn checkpoint(
+    design: &Design<'_>,
+    service: &Nameservice<'_>,
+    injury: &str,
+    faults: &[String],
+) -> Drill {
+    let soon = [
+        ("dfs.ha.standby.checkpoints", "true"),
+        ("dfs.namenode.checkpoint.txns", "500"),
+        ("dfs.namenode.checkpoint.check.period", "10"),
+        ("dfs.ha.log-roll.period", "30"),
+        ("dfs.ha.tail-edits.period", "10"),
+    ];
+    let soon =
+        soon.map(|(key, value)| hadoop(&design.reads(service.namenodes[0], key).name, value));
+    let shows = Shows::ImageLate(SimDuration::from_secs(120));
+    let drill = Drill::new(injury, Load::Writers(service.name), faults, shows);
+    soon.into_iter().fold(drill.set("run.stability=5m".to_string()), Drill::set)
 }
 
 impl View<'_> {
@@ -416,7 +427,12 @@ impl View<'_> {
         if !self.service.automatic {
             return Some(finding);
         }
-        let drill = if key == BANDWIDTH { self.checkpoint() } else { self.bootstrap() };
+        let drill = if key == BANDWIDTH {
+            let injury = "the standby makes a checkpoint of as much as this rate carries in 150 s";
+            checkpoint(self.design, self.service, injury, &[])
+        } else {
+            self.bootstrap()
+        };
         // Some 150 bytes each: it travels for 150 s.
         let drill = drill.set(format!("sizes.namespace-inodes={rate}"));
         Some(finding.shown_by(drill.advice(vec![hadoop(&reads.name, "52428800")])))
@@ -424,29 +440,12 @@ impl View<'_> {
 
     fn bootstrap(&self) -> Drill {
         let faults = [
-            fault("disk-wipe", "standby-namenode", "10s", "1s"),
+            r#"{kind="disk-wipe",target="standby-namenode",pick="all",at="10s",for="1s"}"#.into(),
             fault("kill", "active-namenode", "130s", "never"),
         ];
-        let injury = "the standby loses its disk, and two minutes later the active NameNode is \
+        let injury = "each standby loses its disk, and two minutes later the active NameNode is \
                       killed; at this rate the image takes longer than that";
         Drill::new(injury, Load::Writers(self.service.name), &faults, Shows::Outage)
-    }
-
-    fn checkpoint(&self) -> Drill {
-        let soon = [
-            ("dfs.ha.standby.checkpoints", "true"),
-            ("dfs.namenode.checkpoint.txns", "500"),
-            ("dfs.namenode.checkpoint.check.period", "10"),
-            ("dfs.ha.log-roll.period", "30"),
-            ("dfs.ha.tail-edits.period", "10"),
-        ];
-        let soon = soon.map(|(key, value)| {
-            hadoop(&self.design.reads(self.service.namenodes[0], key).name, value)
-        });
-        let injury = "the standby makes a checkpoint of as much as this rate carries in 150 s";
-        let shows = Shows::ImageLate(SimDuration::from_secs(120));
-        let drill = Drill::new(injury, Load::Writers(self.service.name), &[], shows);
-        soon.into_iter().fold(drill.set("run.stability=5m".to_string()), Drill::set)
     }
 }
 

@@ -23,7 +23,6 @@ const JOURNALS_FEW: Rule = Rule {
     title: "no JournalNode may be lost",
     because: "each edit needs more than half of the JournalNodes; a NameNode that cannot write \
               ends itself, and so does the one that takes over (C03)",
-    shown: true,
 };
 const JOURNALS_EVEN: Rule = Rule {
     id: "voters/journals-even",
@@ -31,7 +30,6 @@ const JOURNALS_EVEN: Rule = Rule {
     title: "an even number of JournalNodes",
     because: "more than half of four is three: four survive the loss of one, as three do, and \
               there is one more to fail (C03)",
-    shown: true,
 };
 const SERVERS_FEW: Rule = Rule {
     id: "voters/zookeeper-without-spare",
@@ -39,14 +37,12 @@ const SERVERS_FEW: Rule = Rule {
     title: "no ZooKeeper server may be lost",
     because: "without a majority nobody can take the lock; the active NameNode goes on, and is \
               not replaced if it fails (C03)",
-    shown: true,
 };
 const SERVERS_EVEN: Rule = Rule {
     id: "voters/zookeeper-even",
     severity: Severity::Warning,
     title: "an even number of ZooKeeper servers",
     because: "more than half of four is three: four survive the loss of one, as three do (C03)",
-    shown: true,
 };
 const SERVERS_IGNORED: Rule = Rule {
     id: "voters/servers-ignored",
@@ -54,14 +50,12 @@ const SERVERS_IGNORED: Rule = Rule {
     title: "ZooKeeper does not read its list of servers",
     because: "a server without a list stands alone; the keys begin with `server.` in small \
               letters, other spellings become system properties (QuorumPeerConfig)",
-    shown: true,
 };
 const WEIGHTS: Rule = Rule {
     id: "voters/one-outweighs-all",
     severity: Severity::Lethal,
     title: "one ZooKeeper server has all the say",
     because: "with groups a majority is one of weights, not of servers (QuorumHierarchical)",
-    shown: true,
 };
 const ORACLE: Rule = Rule {
     id: "voters/oracle",
@@ -69,7 +63,6 @@ const ORACLE: Rule = Rule {
     title: "a file decides which of two servers leads",
     because: "the oracle is asked when the other server is silent; if it answers yes on both \
               sides of a cut, both lead (C05)",
-    shown: false,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -90,6 +83,8 @@ pub(super) const FAMILY: Family = Family {
 const SHARED: &str = "dfs.namenode.shared.edits.dir";
 const JOURNALNODE: &str = "journalnode";
 const ZOOKEEPER: &str = "zookeeper";
+const ORACLE_PATH: &str = "oraclePath";
+const ORACLE_SAYS_YES: &str = "hadr.server.oracle-says-yes";
 /// What a list of servers that is not read comes to in a scenario.
 const STANDS_ALONE: &str = "hadr.server.stands-alone";
 
@@ -105,14 +100,43 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
             found.extend(ensembles.iter().filter_map(|(_, all)| servers(design, &services, all)));
         }
     }
-    found.extend(design.first_of(&["oraclePath"]).map(|said| {
-        Finding::about(&ORACLE, Some(said)).says(
-            "When the two servers lose each other, both may lead, and two controllers may hold \
-             the lock.",
-            "a third server, however small, and no oracle",
-        )
-    }));
     found
+}
+
+/// Whether these servers ask a file where they have no majority: only two do.
+fn have_oracle(design: &Design<'_>, servers: &[&Placed]) -> bool {
+    servers.len() == 2 && servers.iter().all(|one| !design.reads(one, ORACLE_PATH).text.is_empty())
+}
+
+/// The servers whose oracle lets them go on alone.
+pub(super) fn go_on_alone<'a>(design: &Design<'_>, servers: &[&'a Placed]) -> Vec<&'a Placed> {
+    let may = |one: &&Placed| {
+        have_oracle(design, servers) && design.reads(one, ORACLE_SAYS_YES).text == "true"
+    };
+    servers.iter().copied().filter(may).collect()
+}
+
+fn oracle(design: &Design<'_>, servers: &[&Placed]) -> Finding {
+    let finding = Finding::about(&ORACLE, design.first_of(&[ORACLE_PATH])).says(
+        "When the two servers lose each other and both files say 1, both lead, and two \
+         controllers may hold the lock. A server whose file says 0 serves nobody alone.",
+        "a third server, however small, and no oracle",
+    );
+    let (one, other) = (servers[0], servers[1]);
+    if one.host == other.host || one.group.is_some() {
+        return finding;
+    }
+    let ends = format!("target=\"{}\",from=[\"{}\"]", one.name, other.name);
+    let cut = [format!("{{kind=\"cut\",{ends},at=\"10s\",until=\"never\"}}")];
+    let injury = "both files say 1, and the two servers lose each other";
+    let drill = Drill::new(injury, Load::Ensemble, &cut, Shows::TwoLeaders);
+    let drill = design
+        .for_everybody(&zookeeper(ORACLE_SAYS_YES, "true"))
+        .into_iter()
+        .fold(drill, Drill::set);
+    finding.shown_by(
+        drill.advice([more(design, ZOOKEEPER, 1), vec![zookeeper(ORACLE_PATH, "")]].concat()),
+    )
 }
 
 /// So many more processes of a role, each on a host of its own.
@@ -164,6 +188,9 @@ fn servers(
     services: &[Nameservice<'_>],
     servers: &[&Placed],
 ) -> Option<Finding> {
+    if have_oracle(design, servers) {
+        return Some(oracle(design, servers));
+    }
     let count = servers.len();
     let uses = |service: &&Nameservice<'_>| service.automatic && service.servers == servers;
     let service = services.iter().find(uses);
@@ -294,6 +321,9 @@ fn two_actives(design: &Design<'_>) -> Option<Drill> {
 
 /// The votes of each server, group by group; empty without groups, when each server has one.
 pub(super) fn groups(design: &Design<'_>) -> Vec<Vec<(usize, u64)>> {
+    if design.all_of(ORACLE_PATH).any(|said| !said.value.is_empty()) {
+        return Vec::new(); // `createQuorumVerifier` passes them over
+    }
     let weights: BTreeMap<usize, u64> = numbered(design, "weight")
         .filter_map(|(of, said)| Some((of, said.value.parse().ok()?)))
         .collect();

@@ -19,7 +19,6 @@ pub(super) const RELAY_LOG_LOST: Rule = Rule {
     title: "the manager throws away what commits have waited for",
     because: "a semi-synchronous commit waits until a replica has received it, not applied it; as \
               shipped Orchestrator promotes that replica at once and resets it",
-    shown: true,
 };
 pub(super) const ASYNCHRONOUS: Rule = Rule {
     id: "statements/commits-do-not-wait",
@@ -27,7 +26,6 @@ pub(super) const ASYNCHRONOUS: Rule = Rule {
     title: "the database acknowledges what no replica has",
     because: "a replica that is promoted lacks what it had not received; with semi-synchronous \
               replication a commit waits for it, for rpl_semi_sync_master_timeout at most",
-    shown: true,
 };
 pub(super) const SOON_ALONE: Rule = Rule {
     id: "statements/commits-soon-alone",
@@ -36,7 +34,6 @@ pub(super) const SOON_ALONE: Rule = Rule {
     because: "after rpl_semi_sync_master_timeout without an answer of a replica nobody waits any \
               more, and only the server's log says so; what is acknowledged then is on one disk \
               (C19)",
-    shown: true,
 };
 pub(super) const WRITES_AGAIN: Rule = Rule {
     id: "statements/old-primary-writes",
@@ -44,7 +41,6 @@ pub(super) const WRITES_AGAIN: Rule = Rule {
     title: "a primary that comes back accepts writes",
     because: "a server starts as its my.cnf says, whoever took its place meanwhile; nobody stops \
               those who still call it, and what they write is in one of two histories",
-    shown: true,
 };
 pub(super) const EVEN_GROUP: Rule = Rule {
     id: "statements/even-group",
@@ -52,7 +48,6 @@ pub(super) const EVEN_GROUP: Rule = Rule {
     title: "an even number of database servers that vote",
     because: "a group writes with a majority of its members: one more than an odd number tolerates \
               no further loss, and two halves both stop",
-    shown: true,
 };
 pub(super) const NO_READ_TIMEOUT: Rule = Rule {
     id: "statements/database-waited-for-ever",
@@ -60,7 +55,6 @@ pub(super) const NO_READ_TIMEOUT: Rule = Rule {
     title: "Metastores wait for ever for a database that is gone",
     because: "without socketTimeout in javax.jdo.option.ConnectionURL no driver stops waiting for \
               an answer; with tcpKeepAlive Linux asks for the first time after two hours",
-    shown: true,
 };
 pub(super) const NO_BACKUP: Rule = Rule {
     id: "statements/replicas-are-no-backup",
@@ -68,7 +62,6 @@ pub(super) const NO_BACKUP: Rule = Rule {
     title: "replicas of a database, and nobody who takes backups",
     because: "replicas copy a mistake at once; the way back from it, or from the loss of all \
               disks, is a base backup and the archived log",
-    shown: true,
 };
 
 /// A replica's host may pause for so long and be none the worse.

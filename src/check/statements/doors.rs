@@ -17,7 +17,6 @@ pub(super) const NO_REDISPATCH: Rule = Rule {
     title: "a balancer that insists on a dead server",
     because: "until its checks have failed HAProxy gives clients to a dead server and tries that \
               one again; with option redispatch the next attempt goes to another",
-    shown: true,
 };
 pub(super) const NAME_KEPT: Rule = Rule {
     id: "statements/name-kept-for-ever",
@@ -25,14 +24,12 @@ pub(super) const NAME_KEPT: Rule = Rule {
     title: "clients never look the Metastore's name up again",
     because: "with networkaddress.cache.ttl = -1, as with a security manager, a JVM keeps an \
               address until it ends, however short the record's life is (C11)",
-    shown: true,
 };
 pub(super) const UNCHECKED: Rule = Rule {
     id: "statements/unchecked-servers",
     severity: Severity::Warning,
     title: "a balancer that checks nobody",
     because: "HAProxy checks a server only if its line says check; else it is never taken for down",
-    shown: true,
 };
 pub(super) const RARE_CHECKS: Rule = Rule {
     id: "statements/rare-checks",
@@ -40,7 +37,6 @@ pub(super) const RARE_CHECKS: Rule = Rule {
     title: "a dead Metastore gets clients for a minute",
     because: "keepalived looks at a real server every delay_loop, by stock 60 s, and LVS retries \
               nothing: until then clients are led there, and wlc prefers whoever has fewest",
-    shown: true,
 };
 pub(super) const DROPPED: Rule = Rule {
     id: "statements/dropped-without-a-word",
@@ -48,26 +44,55 @@ pub(super) const DROPPED: Rule = Rule {
     title: "clients of a Metastore that was taken out are not told",
     because: "with net.ipv4.vs.expire_nodest_conn = 0, as by stock, a director drops what they \
               send; with 1 it resets their connections",
-    shown: true,
 };
 
 /// Longer than that no dead server should get clients.
 const DELAY_LOOP_MAX: SimDuration = SimDuration::from_secs(20);
-/// Whoever looks at all has seen a dead server by then.
-const NOTICED_WITHIN: SimDuration = SimDuration::from_secs(15);
+
+/// The door of this role, if clients come through it: they take the first that there is.
+fn door<'a>(design: &Design<'a>, role: &str) -> Option<&'a Placed> {
+    let roles = ["metastore-proxy", "metastore-lvs", "metastore-address", "metastore-name"];
+    roles.iter().find_map(|role| design.of_role(role).next()).filter(|door| door.role == role)
+}
+
+/// Whether HAProxy ends the connections to a lost Metastore, however patient their clients are.
+pub(super) fn hangs_up(design: &Design<'_>) -> bool {
+    let proxy_does = |proxy| {
+        let reads = |key| design.reads(proxy, key);
+        let is_short =
+            |key| reads(key).span.is_some_and(|span| !span.is_zero() && span <= PATIENCE_MAX);
+        reads("check").text != "no" && reads("on-marked-down").text == "shutdown-sessions"
+            || is_short("timeout server")
+            || is_short("timeout client")
+    };
+    door(design, "metastore-proxy").is_some_and(proxy_does)
+}
+
+/// A Metastore is lost while the clients are away, who come back so much later.
+fn lost_before_clients_come(kind: &str, metastore: &Placed, after_s: u64) -> [String; 2] {
+    let away = format!("{}s", after_s + 1);
+    [fault("kill", "hms-client", "9s", &away), fault(kind, &metastore.name, "10s", "never")]
+}
+
+/// The Metastores to which a balancer gives clients while all are well.
+fn in_turn<'a>(design: &Design<'a>, proxy: &Placed) -> Vec<&'a Placed> {
+    let backups = design.reads(proxy, "backup").text;
+    let is_backup = |one: &Placed| backups.split(',').any(|name| name.trim() == one.name);
+    design.of_role("metastore").filter(|one| !is_backup(one)).collect()
+}
 
 pub(super) fn no_redispatch(design: &Design<'_>) -> Option<Finding> {
     let proxy = design.of_role("metastore-proxy").next()?;
-    let (redispatch, backups) = (design.reads(proxy, "redispatch"), design.reads(proxy, "backup"));
-    let is_backup = |one: &&Placed| backups.text.split(',').any(|name| name.trim() == one.name);
-    let others = design.of_role("metastore").filter(|one| !is_backup(one)).skip(1).count();
-    (redispatch.text != "yes" && others != 0).then(|| {
-        let injury = "a Metastore's process is killed";
-        let killed = [fault("kill", "busiest-metastore", "10s", "never")];
-        let drill = Drill::new(injury, Load::Tables, &killed, Shows::FailedCalls);
+    let redispatch = design.reads(proxy, "redispatch");
+    let [metastore, _, ..] = in_turn(design, proxy)[..] else { return None };
+    (redispatch.text != "yes").then(|| {
+        let injury = "a Metastore's process is killed, and clients come that do not try again";
+        let faults = lost_before_clients_come("kill", metastore, 0);
+        let drill = Drill::new(injury, Load::Tables, &faults, Shows::FailedCalls);
+        let drill = drill.set("override.hms-client.metastore.failure.retries=0".to_string());
         let finding = Finding::about(&NO_REDISPATCH, design.written(&redispatch)).says(
-            "When a Metastore dies, clients that the balancer still gives to it fail, although \
-             another one would serve them.",
+            "When a Metastore dies, clients that the balancer still gives to it lose an attempt, \
+             and fail if it was their last, although another one would serve them.",
             "option redispatch",
         );
         finding.shown_by(drill.advice(vec![format!("override.{}.redispatch=yes", proxy.role)]))
@@ -84,21 +109,21 @@ pub(super) fn unchecked(design: &Design<'_>) -> Option<Finding> {
         "A dead server goes on to get its share of the clients until a person takes it out.",
         "server NAME HOST:PORT check inter 2s fall 3 rise 2",
     );
-    if proxy.role != roles[0] {
+    let metastores = in_turn(design, proxy);
+    let lost = metastores.iter().find(|one| one.host != proxy.host && proxy.role == roles[0]);
+    let Some(lost) = lost.filter(|_| 1 < design.of_role("metastore").count()) else {
         return Some(finding);
-    }
-    let faults = [
-        fault("kill", "busiest-metastore", "10s", "never"),
-        r#"{kind="restart",target="hms-client",at="30s",down="1s",pause="1s"}"#.to_string(),
-    ];
-    let injury = "a Metastore's process is killed, and 20 s later clients connect anew";
-    let drill = Drill::new(injury, Load::Tables, &faults, Shows::Trouble(NOTICED_WITHIN));
+    };
+    let faults = lost_before_clients_come("silence", lost, 30);
+    let injury = "a Metastore's host is silent, and 30 s later clients come";
+    let drill =
+        Drill::new(injury, Load::Tables, &faults, Shows::Trouble(SimDuration::from_secs(1)));
     Some(finding.shown_by(drill.advice(vec![format!("override.{}.check=yes", proxy.role)])))
 }
 
 pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
     const EXPIRE: &str = "net.ipv4.vs.expire_nodest_conn";
-    let Some(director) = design.of_role("metastore-lvs").next() else { return Vec::new() };
+    let Some(director) = door(design, "metastore-lvs") else { return Vec::new() };
     let mut metastores = design.of_role("metastore");
     let (Some(metastore), Some(_)) = (metastores.next(), metastores.next()) else {
         return Vec::new();
@@ -156,7 +181,7 @@ fn dies_after_a_check(metastore: &str, delay_loop: SimDuration) -> Drill {
 
 pub(super) fn name_kept(design: &Design<'_>) -> Option<Finding> {
     const CACHE: &str = "networkaddress.cache.ttl";
-    design.of_role("metastore-name").next()?;
+    door(design, "metastore-name")?;
     let reads = design.reads(design.of_role("metastore").next()?, CACHE);
     let killed = [fault("kill", "busiest-metastore", "10s", "never")];
     let injury = "the Metastore to which the name leads is killed";

@@ -21,14 +21,12 @@ const ONE_METASTORE: Rule = Rule {
     title: "one Metastore, and none to take over",
     because: "all Metastores before one database serve at once, and a client tries the next one by \
               itself",
-    shown: true,
 };
 const ONE_DATABASE: Rule = Rule {
     id: "statements/one-database",
     severity: Severity::Warning,
     title: "one database, and none to take over",
     because: "a Metastore keeps nothing itself: its database is what all of them wait for",
-    shown: true,
 };
 const PATIENT: Rule = Rule {
     id: "statements/patient-clients",
@@ -36,7 +34,6 @@ const PATIENT: Rule = Rule {
     title: "clients wait for a silent Metastore for minutes",
     because: "a client leaves a Metastore that does not answer after \
               metastore.client.socket.timeout, by stock ten minutes",
-    shown: true,
 };
 const SOUGHT_ANEW: Rule = Rule {
     id: "statements/namenode-sought-anew",
@@ -44,7 +41,6 @@ const SOUGHT_ANEW: Rule = Rule {
     title: "each new table looks for the active NameNode anew",
     because: "a Metastore closes its client's file system after every call (TUGIBasedProcessor), \
               and a new one waits ipc.client.connect.timeout for each silent host that it tries",
-    shown: true,
 };
 const LOCKS_KEPT: Rule = Rule {
     id: "statements/locks-kept-for-ever",
@@ -52,7 +48,6 @@ const LOCKS_KEPT: Rule = Rule {
     title: "nobody takes its locks from a writer that is gone",
     because: "silent transactions are aborted by AcidHouseKeeperService, which a Metastore of \
               Hive 4 runs only with metastore.housekeeping.threads.on",
-    shown: true,
 };
 const ONE_CATALOGD: Rule = Rule {
     id: "statements/one-catalogd",
@@ -60,7 +55,6 @@ const ONE_CATALOGD: Rule = Rule {
     title: "one catalogd, and none to take over",
     because: "every statement that changes a table goes through the catalogd; of two, the \
               statestored makes the other one active after ten missed heartbeats",
-    shown: true,
 };
 const ONE_STATESTORED: Rule = Rule {
     id: "statements/one-statestored",
@@ -68,7 +62,6 @@ const ONE_STATESTORED: Rule = Rule {
     title: "one statestored",
     because: "queries go on without it, but nobody hears of daemons that come or go, and no other \
               catalogd becomes active",
-    shown: true,
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -128,8 +121,9 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     }
     let is_alone = count("database") == 1 && design.first_of(&GROUPS).is_none();
     if is_alone && 0 < count("metastore") && is_named(&[DATABASE_URL]) {
-        let killed = [fault("kill", "database", "10s", "never")];
-        let drill = Drill::new("the database is killed", Load::Tables, &killed, Shows::Outage);
+        // Patroni starts a server again that was only killed.
+        let lost = [fault("power-loss", "database", "10s", "never")];
+        let drill = Drill::new("the database's host is lost", Load::Tables, &lost, Shows::Outage);
         let beside = design.first_of(&[DATABASE_URL]);
         let finding = Finding::about(&ONE_DATABASE, beside).says(
             "While it is down every Metastore fails, however many there are. If its disks are \
@@ -199,9 +193,21 @@ fn patient(design: &Design<'_>) -> Option<Finding> {
     let reads = design.reads(metastores.next()?, SOCKET_TIMEOUT);
     let patience = reads.span.filter(|span| PATIENCE_MAX < *span)?;
     metastores.next()?; // without another one patience is of no use
-    let silent = [fault("silence", "busiest-metastore", "10s", "never")];
-    let injury = "a Metastore's host is silent";
-    let drill = Drill::new(injury, Load::Tables, &silent, Shows::Trouble(PATIENCE_MAX));
+    if doors::hangs_up(design) {
+        return None;
+    }
+    // A director, or an address that moves, resets only those who have something to send.
+    let silent = [
+        fault("stop", "busiest-metastore", "10s", "never"),
+        fault("silence", "busiest-metastore", "11s", "never"),
+    ];
+    let injury = "a Metastore's host falls silent with calls under way";
+    let drill = Drill::new(
+        injury,
+        Load::Tables,
+        &silent,
+        Shows::Trouble(patience.min(PATIENCE_MAX.times(2))),
+    );
     let waits = match patience {
         SimDuration::MAX => "without a limit before it".to_string(),
         _ => format!("for {} s before it", seconds(patience)),

@@ -1,4 +1,4 @@
-"""What real daemons do with the lines of rules that no scenario shows, and with the advice.
+"""What real daemons do with lines that they fail on or pass over, and with the advice.
 
 Run beside testbed.py. Arguments: which trials; all if there are none. docs/CHECKS.md has the outcome.
 """
@@ -59,6 +59,32 @@ def not_a_number(cluster):
         comes(40, lambda: not host.alive("zkfc") or logged(host, "zkfc", "SERVICE_HEALTHY"))
         why = logged(host, "zkfc", r"NumberFormatException.*")[:1]
         print("session", value, "the controller lives:", host.alive("zkfc"), why)
+
+
+def read_at_start(cluster):
+    """Gives a unit to each key of spans.txt (those with a `read_as` in the models' tables of keys), and
+    mends the one that ends a daemon, until it lives."""
+    spans = {key: f"{at}s" for at, key in enumerate(open("spans.txt").read().split(), 1)}
+    standby = cluster.standby()
+    for host, role, serves in [(standby, "zkfc", "to standby state"), (standby, "nn", "standby checkpoint thread"),
+                               (cluster.jns[0], "jn", "listener on 8485: starting"), (cluster.zks[0], "zk", "LOOKING")]:
+        left = {key: value for key, value in spans.items() if ("." in key) != (role == "zk")}
+        while True:
+            configure(cluster, left)
+            if role == "zk":
+                open(f"{cluster.conf}/{host.name}/zoo.cfg", "a").write("".join(f"{k}={v}\n" for k, v in left.items()))
+            restart(cluster, host, role)
+            unread = lambda: logged(host, role, r'For input string: "(\d+s)"')
+            comes(60, lambda: unread() or logged(host, role, serves))
+            ends = comes(8, lambda: not host.alive(role))
+            if not unread():
+                break
+            key = next(key for key in left if left[key] == unread()[0])
+            print(role, "ends:" if ends else "complains:", key, flush=True)
+            del left[key]
+        configure(cluster, {})
+        restart(cluster, host, role)
+        cluster.repair()
 
 
 def suffix_of_nobody(cluster):
@@ -149,7 +175,7 @@ def oracle():
 
 
 TRIALS = [no_proxy_provider, not_a_number, suffix_of_nobody, one_namenode_two_hosts, zookeeper_strangers,
-          endless_health_check]
+          endless_health_check, read_at_start]
 wanted = lambda trial: trial.__name__ in sys.argv or len(sys.argv) == 1
 if any(map(wanted, TRIALS)):
     with made() as cluster:

@@ -1,0 +1,283 @@
+//! Cases: the designs in which the rules apply.
+//!
+//! Here: a table of rule and design.
+//! Never here: how a proof is run and judged.
+//! Modelled on: clippy's tests, an offender for each lint.
+
+/// Where a rule applies.
+pub(super) enum Case {
+    /// A scenario with this set over it.
+    Set(&'static str, &'static [&'static str]),
+    /// A folder of tests/field.
+    Field(&'static str),
+    /// The files of a sound cluster with these lines over them.
+    Lines(&'static [&'static str]),
+    /// Files of Metastores and their database: names and texts.
+    Stack(&'static [(&'static str, &'static str)]),
+}
+
+use Case::{Field, Lines, Set, Stack};
+
+pub(super) const BASE: &str = "scenarios/cases/base.toml";
+const DATA: &str = "scenarios/cases/data/base.toml";
+const STACK: &str = "scenarios/cases/impala/base.toml";
+pub(super) const METASTORES: &str = "scenarios/cases/metastore/base.toml";
+pub(super) const BALANCED: &str = "scenarios/architectures/hms/hms-load-balanced.toml";
+pub(super) const PATIENT: &str = "config.hive.metastore.client.socket.timeout=1800s";
+const NFS: &str = "scenarios/architectures/nfs-no-fencing.toml";
+const FOUR_DATABASES: &str = "<configuration>\
+    <property><name>hive.metastore.uris</name><value>thrift://m:9083</value></property>\
+    <property><name>javax.jdo.option.ConnectionURL</name>\
+    <value>jdbc:mysql://a:3306,b:3306,c:3306,d:3306/hive</value></property></configuration>";
+const FOUR_MEMBERS: &str = "[mysqld]\ngroup_replication_group_name = a\n\
+                            group_replication_group_seeds = a:1,b:1,c:1,d:1\n";
+const TRANSACTIONS: &str = "<configuration>\
+    <property><name>hive.metastore.uris</name><value>thrift://m:9083</value></property>\
+    <property><name>hive.txn.manager</name>\
+    <value>org.apache.hadoop.hive.ql.lockmgr.DbTxnManager</value></property></configuration>";
+pub(super) const INSERTS: &str = "workload=[{service=\"hive-insert\",clients=2,pace=\"30s\"}]";
+pub(super) const KEY: &str = "config.hdfs.dfs.ha.fencing.ssh.private-key-files=/k";
+
+/// One design at least for each rule.
+pub(super) const CASES: &[(&str, Case)] = &[
+    ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
+    (
+        "fencing/unreadable",
+        Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"sshfence shell(/bin/true)\""]),
+    ),
+    ("fencing/always-fails", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=shell(/bin/false)"])),
+    ("fencing/ssh-alone", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=sshfence", KEY])),
+    ("fencing/ssh-without-key", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=sshfence"])),
+    ("fencing/shared-directory-unfenced", Set(NFS, &[])),
+    ("fencing/nobody-fenced", Set(BASE, &[])),
+    // Of two nameservices, one is fenced otherwise; each has an active NameNode.
+    ("fencing/ssh-alone", Lines(&["NS2", "dfs.ha.fencing.methods.ns2 = sshfence"])),
+    ("fencing/nobody-fenced", Lines(&["NS2", "dfs.ha.fencing.methods.ns1 = shell(/bin/true)"])),
+    (
+        "failover/manual",
+        Set(
+            BASE,
+            &["topology.roles.zkfc=0", "config.hdfs.dfs.ha.automatic-failover.enabled=false"],
+        ),
+    ),
+    ("failover/one-namenode", Set("scenarios/architectures/secondary-namenode.toml", &[])),
+    ("failover/zookeeper-unreachable", Field("01-two-of-everything")),
+    (
+        "failover/waits-for-safe-mode",
+        Set(BASE, &["config.hdfs.dfs.ha.nn.not-become-active-in-safemode=true"]),
+    ),
+    ("voters/journals-without-spare", Set(BASE, &["topology.roles.journalnode=2"])),
+    ("voters/journals-even", Set(BASE, &["topology.roles.journalnode=4"])),
+    ("voters/zookeeper-without-spare", Set(BASE, &["topology.roles.zookeeper=1"])),
+    ("voters/zookeeper-even", Set(BASE, &["topology.roles.zookeeper=4"])),
+    ("places/one-host", Field("26-one-zookeeper-beside-a-namenode")),
+    (
+        "places/one-rack",
+        Set(BASE, &["topology.roles.journalnode.on=[\"rack:a\",\"rack:a\",\"rack:b\"]"]),
+    ),
+    (
+        "places/one-site",
+        Set(BASE, &["topology.site=[{name=\"x\",racks=[\"a\"]},{name=\"y\",racks=[\"b\",\"c\"]}]"]),
+    ),
+    (
+        "places/one-domain",
+        Set(BASE, &["topology.domain=[{name=\"feed\",holds=[\"rack:a\",\"host:jn2\"]}]"]),
+    ),
+    ("places/zookeeper-together", Set(BASE, &["topology.roles.zookeeper.on=[\"rack:c\"]"])),
+    (
+        "timeouts/session-out-of-range",
+        Set(BASE, &["config.hdfs.ha.zookeeper.session-timeout.ms=1000"]),
+    ),
+    ("timeouts/session-short", Set(BASE, &["config.hdfs.ha.zookeeper.session-timeout.ms=4900"])),
+    (
+        "timeouts/session-short",
+        Lines(&["zoo.tickTime = 200", "ha.zookeeper.session-timeout.ms = 4000"]),
+    ),
+    (
+        "timeouts/health-check-short",
+        Set(BASE, &["config.hdfs.ha.health-monitor.rpc-timeout.ms=5000"]),
+    ),
+    ("timeouts/health-check-endless", Lines(&["ha.health-monitor.rpc-timeout.ms = 0"])),
+    (
+        "timeouts/journal-write-short",
+        Set(BASE, &["config.hdfs.dfs.qjournal.write-txns.timeout.ms=3000"]),
+    ),
+    ("timeouts/rpc-before-journal", Set(BASE, &["config.core.ipc.client.rpc-timeout.ms=10000"])),
+    ("timeouts/rpc-before-journal", Set(BASE, &["config.core.ipc.client.rpc-timeout.ms=60000"])),
+    ("timeouts/retry-slow", Field("13-patient-connections")),
+    ("clients/impatient", Set(BASE, &["config.hdfs.dfs.client.failover.max.attempts=3"])),
+    ("disks/zookeeper-without-sync", Set(BASE, &["config.zookeeper.forceSync=no"])),
+    ("disks/temporary-directory", Field("28-masters-hold-the-voters")),
+    (
+        "disks/few-edits-kept",
+        Set(
+            BASE,
+            &[
+                "topology.roles.namenode=3",
+                "topology.roles.zkfc=3",
+                "config.hdfs.dfs.namenode.num.extra.edits.retained=0",
+            ],
+        ),
+    ),
+    ("stock/standby-behind", Set(BASE, &[])),
+    ("stock/edits-beside-images", Field("47-over-a-cluster")),
+    ("stock/clients-wait", Set(BASE, &[])),
+    ("data/racks-unknown", Set(DATA, &["config.core.net.topology.script.file.name=\"\""])),
+    ("data/blocks-in-memory", Set(DATA, &[])),
+    ("data/silent-datanode", Set(DATA, &[])),
+    ("statements/one-metastore", Set(STACK, &["topology.roles.metastore=1"])),
+    ("statements/one-database", Set(STACK, &[])),
+    ("statements/patient-clients", Set(STACK, &[])),
+    (
+        "statements/patient-clients",
+        Set(STACK, &["config.hive.metastore.client.socket.timeout=180s"]),
+    ),
+    ("statements/one-catalogd", Set(STACK, &[])),
+    (
+        "statements/commits-soon-alone",
+        Set(
+            METASTORES,
+            &[
+                "config.mysql.rpl_semi_sync_master_enabled=ON",
+                "config.mysql.rpl_semi_sync_master_timeout=1000",
+            ],
+        ),
+    ),
+    (
+        "statements/relay-log-thrown-away",
+        Set(
+            METASTORES,
+            &["config.mysql.rpl_semi_sync_master_enabled=ON", "topology.roles.database-manager=1"],
+        ),
+    ),
+    (
+        "statements/namenode-sought-anew",
+        Set(BASE, &["topology.roles.metastore=2", "topology.roles.database=1"]),
+    ),
+    ("statements/locks-kept-for-ever", Set(METASTORES, &[INSERTS])),
+    ("statements/locks-kept-for-ever", Stack(&[("hive-site.xml", TRANSACTIONS)])),
+    ("statements/old-primary-writes", Set(METASTORES, &[])),
+    (
+        "statements/name-kept-for-ever",
+        Set(
+            METASTORES,
+            &["topology.roles.metastore-name=1", "config.hive.networkaddress.cache.ttl=-1"],
+        ),
+    ),
+    ("statements/database-waited-for-ever", Set(METASTORES, &[])),
+    ("statements/no-redispatch", Set(METASTORES, &["topology.roles.metastore-proxy=1"])),
+    ("statements/commits-do-not-wait", Set(METASTORES, &[])),
+    (
+        "statements/commits-do-not-wait",
+        Set("scenarios/architectures/database/mysql-async.toml", &[]),
+    ),
+    ("stock/standby-behind", Set("scenarios/architectures/sites/warm-standby.toml", &[])),
+    ("statements/replicas-are-no-backup", Set(METASTORES, &[])),
+    ("statements/one-statestored", Set(STACK, &[])),
+    (
+        "statements/even-group",
+        Stack(&[("hive-site.xml", FOUR_DATABASES), ("my.cnf", FOUR_MEMBERS)]),
+    ),
+    (
+        "statements/unchecked-servers",
+        Set(METASTORES, &["topology.roles.metastore-proxy=1", "config.haproxy.check=no"]),
+    ),
+    ("disks/shared-directory", Field("52-a-directory-for-two")),
+    ("disks/one-replica", Field("38-two-sites-by-rsync")),
+    ("fencing/script-unknown", Field("13-patient-connections")),
+    ("fencing/script-unknown", Lines(&["dfs.ha.fencing.methods = shell(x)\nshell(/bin/true)"])),
+    ("names/addresses-move", Field("19-pods")),
+    (
+        "timeouts/session-of-hadoop-2",
+        Lines(&["zoo.tickTime = 6000", "zoo.minSessionTimeout = 10000"]),
+    ),
+    ("timeouts/session-unlimited", Lines(&["zoo.maxSessionTimeout = 3600000"])),
+    (
+        "timeouts/image-slow",
+        Lines(&["dfs.image.transfer-bootstrap-standby.bandwidthPerSec = 1048576"]),
+    ),
+    ("timeouts/image-slow", Lines(&["dfs.image.transfer.bandwidthPerSec = 1048576"])),
+    ("statements/rare-checks", Set(METASTORES, &["topology.roles.metastore-lvs=1"])),
+    (
+        "statements/rare-checks",
+        Set(
+            METASTORES,
+            &[
+                "topology.roles.metastore-lvs=2",
+                "topology.roles.metastore-address=1",
+                "config.keepalived.delay_loop=21",
+            ],
+        ),
+    ),
+    // Whichever of them is active at first.
+    ("clients/one-namenode", Lines(&["fs.defaultFS = hdfs://h1:8020"])),
+    ("clients/one-namenode", Lines(&["fs.defaultFS = hdfs://h2:8020"])),
+    ("voters/servers-ignored", Field("05-five-lone-zookeepers")),
+    ("voters/servers-ignored", Lines(&["!zoo.server.1", "!zoo.server.2", "!zoo.server.3"])),
+    ("voters/one-outweighs-all", Field("42-ten-votes-for-one")),
+    // The last server of zoo.cfg is placed first, beside a NameNode.
+    (
+        "voters/one-outweighs-all",
+        Lines(&["zoo.server.3 = h1:2888:3888", "zoo.group.1 = 1:2:3", "zoo.weight.3 = 2"]),
+    ),
+    ("disks/zookeeper-trusts-empty", Lines(&["zoo.snapshot.trust.empty = true"])),
+    ("keys/misspelt", Lines(&["ha.zookeeper.session.timeout.ms = 20000"])),
+    ("keys/misspelt", Lines(&["ha.health-monitor.check-intervall.ms = 2000"])),
+    ("keys/misspelt", Lines(&["ipc.client.connect.time-out = 5000"])),
+    ("keys/misspelt", Lines(&["dfs.ha.tail-edit.period = 10"])),
+    ("keys/not-a-number", Lines(&["ha.zookeeper.session-timeout.ms = 10s"])),
+    ("keys/not-a-number", Lines(&["dfs.qjournal.write-txns.timeout.ms = 20s"])),
+    ("keys/not-a-number", Lines(&["zoo.tickTime = 2s"])),
+    (
+        "keys/other-release",
+        Set(
+            BASE,
+            &["config.hdfs.profile=hadoop-3.3", "config.hdfs.dfs.journalnode.handler.count=1"],
+        ),
+    ),
+    ("clients/no-proxy-provider", Field("06-provider-of-another")),
+    ("clients/no-proxy-provider", Lines(&["dfs.client.failover.proxy.provider.ns1 = Provider"])),
+    ("names/suffix-of-nobody", Lines(&["dfs.namenode.servicerpc-address.ns1.n2 = h2:8040"])),
+    ("names/one-namenode-two-hosts", Field("11-http-elsewhere")),
+    (
+        "names/one-namenode-two-hosts",
+        Lines(&[
+            "dfs.namenode.http-address.ns1.nn1 = x:9870",
+            "dfs.namenode.http-bind-host = 0.0.0.0",
+        ]),
+    ),
+    ("failover/zookeeper-strangers", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,x:2181"])),
+    ("voters/oracle", Lines(&["!zoo.server.3", "zoo.oraclePath = /mastership"])),
+    // Beside other lines: an operator promotes, ssh takes its time, clients wait briefly or long.
+    (
+        "voters/journals-without-spare",
+        Lines(&[
+            "!dfs.ha.automatic-failover.enabled",
+            "dfs.namenode.shared.edits.dir = qjournal://j1:8485;j2:8485/ns1",
+        ]),
+    ),
+    ("fencing/shared-directory-unfenced", Lines(&["dfs.namenode.shared.edits.dir = file:///nfs"])),
+    (
+        "fencing/nobody-fenced",
+        Lines(&["dfs.ha.fencing.methods = shell(true)", "ipc.client.rpc-timeout.ms = 15000"]),
+    ),
+    (
+        "fencing/ssh-alone",
+        Lines(&["dfs.ha.fencing.methods = sshfence", "ipc.client.rpc-timeout.ms = 0"]),
+    ),
+    (
+        "statements/no-redispatch",
+        Set(METASTORES, &["topology.roles.metastore-proxy=1", "topology.roles.metastore=3"]),
+    ),
+    ("statements/unchecked-servers", Set(BALANCED, &["config.haproxy.check=no"])),
+    (
+        "statements/patient-clients",
+        Set("scenarios/architectures/hms/hms-active-standby-vip.toml", &[PATIENT]),
+    ),
+    // To Hadoop a blank behind a name is nothing: the key stands twice.
+    (
+        "keys/overruled",
+        Lines(&["ipc.client.connect.timeout = 5000", "ipc.client.connect.timeout  = 30000"]),
+    ),
+    ("statements/dropped-without-a-word", Set(METASTORES, &["topology.roles.metastore-lvs=1"])),
+];
