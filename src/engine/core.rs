@@ -518,6 +518,12 @@ impl Core {
             return;
         };
         state.release(shared);
+        self.let_pass(process, resource);
+    }
+
+    /// Grants a resource to those at the head of its queue who may have it now.
+    #[inline]
+    pub(super) fn let_pass(&mut self, process: ProcessId, resource: ResourceId) {
         while let Some(grant) = self.processes[process.index()].resources[resource.index()].pass() {
             self.deliver_grant(process, resource, grant);
         }

@@ -481,7 +481,9 @@ impl<'a> Ctx<'a> {
     /// Leaves the queue of a resource. `false`: it was not waiting there (any more).
     pub fn give_up(&mut self, resource: Resource, tag: Tag) -> bool {
         let resources = &mut self.core.processes[self.me.index()].resources;
-        resources[resource.0.index()].give_up(tag)
+        let waited = resources[resource.0.index()].give_up(tag);
+        self.core.let_pass(self.me, resource.0); // readers who waited only behind this writer
+        waited
     }
 
     /// Gives an exclusive hold or a place back.

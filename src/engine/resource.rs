@@ -121,6 +121,7 @@ impl World {
 mod tests {
     use super::*;
     use crate::engine::Ctx;
+    use crate::engine::id::ProcessId;
     use crate::engine::net::LinkClasses;
     use crate::engine::note::Note;
     use crate::engine::process::Process;
@@ -156,6 +157,44 @@ mod tests {
         assert!(pool.give_up(Tag::new(3)) && !pool.give_up(Tag::new(3)));
     }
 
+    /// One reader has a lock, a writer waits, a second reader behind it; then the writer leaves.
+    #[derive(Clone)]
+    struct Impatient;
+
+    impl Process for Impatient {
+        fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+            if let Input::Granted(tag) = input {
+                return ctx
+                    .note(Note { kind: u16::try_from(tag.kind).unwrap(), ..Note::default() });
+            }
+            let lock = ctx.lock("lock");
+            ctx.acquire_shared(lock, Tag::new(1));
+            ctx.acquire(lock, Tag::new(2));
+            ctx.acquire_shared(lock, Tag::new(3));
+            assert!(ctx.give_up(lock, Tag::new(2)));
+        }
+    }
+
+    fn alone(process: impl Process + 'static) -> (World, ProcessId) {
+        let mut world = World::new(7, LinkClasses::default());
+        let site = world.add_site("lab");
+        let rack = world.add_rack("r1", site);
+        let host = world.add_host("h1", rack, HostOptions::default());
+        let id = world.add_process("owner", host, ProcessOptions::default(), Box::new(process));
+        (world, id)
+    }
+
+    fn told(world: &mut World) -> Vec<u16> {
+        world.drain_notes().map(|entry| entry.note.kind).collect()
+    }
+
+    #[test]
+    fn readers_pass_when_the_writer_before_them_gives_up() {
+        let (mut world, _) = alone(Impatient);
+        world.advance(SimTime::START);
+        assert_eq!(told(&mut world), [1, 3]);
+    }
+
     /// Takes a lock after a second, and tells when it has it; perhaps also before it asks.
     #[derive(Clone)]
     struct Owner {
@@ -182,15 +221,7 @@ mod tests {
     #[test]
     fn what_is_free_is_granted_at_once_unless_somebody_may_strike_before() {
         for tells in [false, true] {
-            let mut world = World::new(7, LinkClasses::default());
-            let site = world.add_site("lab");
-            let rack = world.add_rack("r1", site);
-            let host = world.add_host("h1", rack, HostOptions::default());
-            let owner = Box::new(Owner { tells });
-            let owner = world.add_process("owner", host, ProcessOptions::default(), owner);
-            let told = |world: &mut World| -> Vec<u16> {
-                world.drain_notes().map(|entry| entry.note.kind).collect()
-            };
+            let (mut world, owner) = alone(Owner { tells });
             assert!(world.step() && world.step());
             assert_eq!((told(&mut world), world.events()), (vec![if tells { 1 } else { 2 }], 2));
             world.stop(owner);
