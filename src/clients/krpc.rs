@@ -1,22 +1,26 @@
 //! Kudu RPC: calls over one connection a server, each with a limit of its own.
 //!
-//! Here: connections that are made when they are needed, calls, how they end.
+//! Here: connections that are made and negotiated when they are needed, calls, how they end.
 //! Never here: what is called; whether anybody tries again.
 //! Modelled on: Kudu `src/kudu/rpc`: `proxy.cc`, `connection.cc`, `negotiation.cc`.
-//! Left out: authentication, calls that a busy server refuses. The server closes a connection that
-//! is idle; here its client drops it at the next call, whether the server lived to do so or not.
+//! Left out: what is negotiated, calls that a busy server refuses. The server closes a connection
+//! that is idle; here its client drops it at the next call, whether the server lived to do so or
+//! not.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::marker::PhantomData;
 
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent, Interface, Port, Tag, Timer, Turn};
+use crate::engine::process::{Conn, ConnEvent, Interface, Port, Slot, Tag, Timer, Turn};
 use crate::engine::small_map::SmallMap;
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// `kRpcNegotiationTimeoutMs`: until then a connection is there, or it failed.
 const NEGOTIATION_MAX: SimDuration = SimDuration::from_secs(3);
+/// `ClientNegotiation::Negotiate`: NEGOTIATE, TLS, authentication. The server's process answers
+/// them, not its kernel.
+const NEGOTIATION_ROUNDS: u8 = 3;
 
 /// `rpc_default_keepalive_time_ms`: for so long a connection may be idle.
 const IDLE_MAX: SimDuration = SimDuration::from_secs(65);
@@ -47,6 +51,8 @@ pub struct Krpc<S>(PhantomData<S>);
 /// What travels.
 #[derive(Clone)]
 pub enum Packet<S: Service> {
+    /// A round of a new connection's negotiation, there and back.
+    Negotiate(u8),
     /// A call by its number.
     Call(u32, S::Request),
     /// Its answer.
@@ -59,6 +65,7 @@ impl<S: Service> Interface for Krpc<S> {
 
     fn kind(packet: &Packet<S>) -> &'static str {
         match packet {
+            Packet::Negotiate(_) => "negotiate",
             Packet::Call(_, request) => S::method(request),
             Packet::Reply(..) => "response",
         }
@@ -66,17 +73,34 @@ impl<S: Service> Interface for Krpc<S> {
 
     fn bytes(packet: &Packet<S>) -> u32 {
         match packet {
+            Packet::Negotiate(_) => 500,
             Packet::Call(_, request) => S::request_bytes(request),
             Packet::Reply(_, response) => S::response_bytes(response),
         }
     }
 
     fn turn(packet: &Packet<S>) -> Option<Turn> {
-        Some(match packet {
-            Packet::Call(number, _) => Turn::Asks(*number),
-            Packet::Reply(number, _) => Turn::Answers(*number),
-        })
+        match packet {
+            Packet::Negotiate(_) => None,
+            Packet::Call(number, _) => Some(Turn::Asks(*number)),
+            Packet::Reply(number, _) => Some(Turn::Answers(*number)),
+        }
     }
+}
+
+/// A server takes what has arrived: a call with its number, or a step of a negotiation, which is
+/// answered here.
+pub fn take_call<S: Service>(
+    conn: Conn,
+    slot: Slot,
+    ctx: &mut Ctx<'_>,
+) -> Option<(u32, S::Request)> {
+    match ctx.take::<Krpc<S>>(slot) {
+        Packet::Call(number, request) => return Some((number, request)),
+        Packet::Negotiate(round) => ctx.send::<Krpc<S>>(conn, Packet::Negotiate(round)),
+        Packet::Reply(..) => {}
+    }
+    None
 }
 
 /// How a call ended.
@@ -99,6 +123,19 @@ struct Link<S: Service> {
     /// Calls that have not been answered, in time or late; and when one last was.
     unanswered: u32,
     heard: Monotonic,
+}
+
+impl<S: Service> Link<S> {
+    /// So many rounds are over; behind the last one the calls leave that have waited.
+    fn negotiate(&mut self, rounds: u8, ctx: &mut Ctx<'_>) {
+        if rounds < NEGOTIATION_ROUNDS {
+            return ctx.send::<Krpc<S>>(self.conn, Packet::Negotiate(rounds + 1));
+        }
+        ctx.cancel(self.limit.take().unwrap_or(Timer::NONE));
+        for packet in std::mem::take(&mut self.waiting) {
+            ctx.send::<Krpc<S>>(self.conn, packet);
+        }
+    }
 }
 
 /// The calls of one process to servers of a kind.
@@ -195,21 +232,16 @@ impl<S: Service> Calls<S> {
             return false;
         };
         match event {
-            ConnEvent::Connected => {
-                if let Some(limit) = link.limit.take() {
-                    ctx.cancel(limit);
-                }
-                for packet in std::mem::take(&mut link.waiting) {
-                    ctx.send::<Krpc<S>>(conn, packet);
-                }
-            }
-            ConnEvent::Message(slot) => {
-                if let Packet::Reply(number, response) = ctx.take::<Krpc<S>>(slot) {
+            ConnEvent::Connected => link.negotiate(0, ctx),
+            ConnEvent::Message(slot) => match ctx.take::<Krpc<S>>(slot) {
+                Packet::Negotiate(round) => link.negotiate(round, ctx),
+                Packet::Reply(number, response) => {
                     link.unanswered = link.unanswered.saturating_sub(1);
                     link.heard = ctx.now().monotonic;
                     self.end(number, Ended::Answered(response), ctx);
                 }
-            }
+                Packet::Call(..) => {}
+            },
             ConnEvent::Refused
             | ConnEvent::Unreachable
             | ConnEvent::TimedOut

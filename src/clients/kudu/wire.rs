@@ -127,6 +127,7 @@ impl Service for MasterService {
 }
 
 /// Every kind of message on the two.
-pub const TABLET_KINDS: [&str; 3] = ["Write", "Scan", "response"];
+pub const TABLET_KINDS: [&str; 4] = ["negotiate", "Write", "Scan", "response"];
 /// Every kind of message on the two.
-pub const MASTER_KINDS: [&str; 3] = ["ConnectToMaster", "GetTableLocations", "response"];
+pub const MASTER_KINDS: [&str; 4] =
+    ["negotiate", "ConnectToMaster", "GetTableLocations", "response"];

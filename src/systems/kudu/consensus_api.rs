@@ -124,7 +124,8 @@ impl Service for ConsensusService {
 }
 
 /// Every kind of message.
-pub(super) const KINDS: [&str; 9] = [
+pub(super) const KINDS: [&str; 10] = [
+    "negotiate",
     "UpdateConsensus",
     "RequestConsensusVote",
     "StartTabletCopy",

@@ -12,7 +12,7 @@ use super::consensus::{Consensus, ConsensusOptions, Heard, reply};
 use super::consensus_api::{Ask, CATALOG, CONSENSUS_PORT, ConsensusService, Op, Told};
 use super::hosted::Asker;
 use super::system::LEADING;
-use crate::clients::krpc::{Krpc, Packet};
+use crate::clients::krpc::{Krpc, Packet, take_call};
 use crate::clients::kudu::wire::{MasterRequest, MasterResponse};
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -114,10 +114,10 @@ impl Node {
 
     fn on_message(&mut self, conn: Conn, slot: crate::engine::process::Slot, ctx: &mut Ctx<'_>) {
         if ctx.is::<Krpc<ConsensusService>>(slot) {
-            if let Packet::Call(number, ask) = ctx.take::<Krpc<ConsensusService>>(slot) {
+            if let Some((number, ask)) = take_call::<ConsensusService>(conn, slot, ctx) {
                 self.is_asked((conn, number), ask, ctx);
             }
-        } else if let Packet::Call(number, request) = ctx.take::<Krpc<MasterService>>(slot) {
+        } else if let Some((number, request)) = take_call::<MasterService>(conn, slot, ctx) {
             let response = match request {
                 MasterRequest::Connect => MasterResponse::Leads(self.is_ready()),
                 MasterRequest::Locate(_) if !self.is_ready() => MasterResponse::NotLeader,

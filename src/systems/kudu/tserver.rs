@@ -15,7 +15,7 @@ use super::consensus_api::{Ask, CONSENSUS_PORT, ConsensusService, Op, Told};
 use super::heartbeats::Heartbeats;
 use super::hosted::Asker;
 use super::system::LEADING;
-use crate::clients::krpc::{Krpc, Packet};
+use crate::clients::krpc::{Krpc, Packet, take_call};
 use crate::clients::kudu::wire::{PAGE, Row, Tablet, TabletRequest, TabletResponse};
 use crate::engine::ctx::Ctx;
 use crate::engine::flow::FlowProgress;
@@ -153,12 +153,12 @@ impl Node {
                 self.servers.insert(conn, from);
             }
             ConnEvent::Message(slot) if ctx.is::<Krpc<ConsensusService>>(slot) => {
-                if let Packet::Call(number, ask) = ctx.take::<Krpc<ConsensusService>>(slot) {
+                if let Some((number, ask)) = take_call::<ConsensusService>(conn, slot, ctx) {
                     self.is_asked((conn, number), ask, options, ctx);
                 }
             }
             ConnEvent::Message(slot) => {
-                if let Packet::Call(number, request) = ctx.take::<Krpc<TabletServerService>>(slot) {
+                if let Some((number, request)) = take_call::<TabletServerService>(conn, slot, ctx) {
                     self.serve((conn, number), request, ctx);
                 }
             }

@@ -144,6 +144,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "the_leader_is_asked_then_each_other_one_then_a_master",
     },
     Ablation {
+        of: "kudu: connections",
+        dropped: "the kernel's handshake is enough",
+        file: "src/clients/krpc.rs",
+        at: "if «rounds < NEGOTIATION_ROUNDS» {",
+        instead: "false",
+        test: "scenarios/cases/kudu/leading-master-hangs.toml",
+    },
+    Ablation {
         of: "kudu: backup",
         dropped: "no row is new to the copy",
         file: "src/systems/kudu/backup.rs",
