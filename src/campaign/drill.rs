@@ -9,6 +9,7 @@
 //! * `resolution_s`: shorter silences were not recorded and stand as 0; the coarsest line's counts.
 //! * `clients_s`: the same for each client by itself, a list for each service, in any order. Who is
 //!   quickest in one run is compared with who is quickest in another, and so on up to the slowest.
+//!   Each thread of a workload with a `pace` is a client.
 //! * `moments`: seconds from the fault to the first such line of the logs after it, by the names of
 //!   `hadr list notes`; `zk/chosen#2` is the second such line, up to the eighth; `"never"`: it did
 //!   not happen.

@@ -17,6 +17,7 @@ use crate::engine::time::{SimDuration, SimTime};
 use crate::measure::agreement::{judge_outcome, judge_spans};
 use crate::runner::record::{Record, ServiceMeasure, ServiceRecord};
 use crate::scenario::Scenario;
+use crate::scenario::model::{Arrival, Load};
 
 pub use crate::measure::agreement::{Count, Match, Seen, Spans};
 
@@ -96,7 +97,11 @@ pub fn validate(cases: &[(Drill, &Scenario)], simulated: &Comparison) -> Vec<Exp
 pub fn same_clients(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
     for (service, silences) in drill.runs.iter().flat_map(|run| &run.clients) {
         let loads = scenario.loads.iter().filter(|load| load.service == *service);
-        let here: usize = loads.map(|load| load.clients as usize).sum();
+        let callers = |load: &Load| match load.arrival {
+            Arrival::Closed { .. } => load.clients as usize * load.threads as usize,
+            Arrival::Open { .. } => load.clients as usize,
+        };
+        let here: usize = loads.map(callers).sum();
         let there = silences.len();
         if there != here {
             return Err(format!("clients_s: {there} of {service}, the scenario has {here}"));

@@ -32,8 +32,9 @@ use crate::systems::Registry;
 /// `outage_s` is the longest time without an acknowledged request, `moments` are seconds from the
 /// fault to the first such log line (`hadr list notes` has their names; NAME#2 is the second such
 /// line), `outcomes` are `recovered`, `moved`, `lost` and `exited/ROLE`; every field may be left
-/// out. `clients_s` is the outage of each client by itself: {"zk-write": [0.7, 1.9]}. Instead of
-/// seconds may stand "never". `resolution_s` says that shorter silences were not recorded.
+/// out. `clients_s` is the outage of each client by itself: {"zk-write": [0.7, 1.9]}; each
+/// thread of a workload with a `pace` is one. Instead of seconds may stand "never". `resolution_s`
+/// says that shorter silences were not recorded.
 ///
 /// Spans are held against the simulated distribution by the Kolmogorov-Smirnov test (5 % over the
 /// whole table, Holm's rule), outcomes by Fisher's exact test (1 %).

@@ -50,8 +50,9 @@ pub mod kind {
     pub const REACHED: u16 = 33;
     pub const FORMATTED: u16 = 34;
     pub const REPAIRED: u16 = 35;
+    pub const THREADED: u16 = 36;
     /// All numbers lie below.
-    pub const END: u16 = 36;
+    pub const END: u16 = 37;
 }
 
 impl From<Fact> for Note {
@@ -61,6 +62,7 @@ impl From<Fact> for Note {
             Fact::Invoked { service, op, write, bytes, content } => {
                 note(kind::INVOKED, [service.0.into(), op.0, write.into(), bytes, content.0])
             }
+            Fact::Threaded { op, thread } => note(kind::THREADED, [op.0, thread.into(), 0, 0, 0]),
             Fact::Ended { service, op, outcome } => {
                 note(kind::ENDED, [service.0.into(), op.0, outcome as u64, 0, 0])
             }
@@ -178,6 +180,7 @@ impl Fact {
                 bytes: d,
                 content: ContentHash(e),
             },
+            kind::THREADED => Fact::Threaded { op: OpId(a), thread: b as u32 },
             kind::ENDED => {
                 let outcome = *Outcome::ALL.get(c as usize)?;
                 Fact::Ended { service, op: OpId(b), outcome }
@@ -279,6 +282,7 @@ mod tests {
         let (object, session, process) = (ObjectName(7), SessionName(8), ProcessId(9));
         let facts = [
             Fact::Invoked { service, op, write: true, bytes: 9, content },
+            Fact::Threaded { op, thread: 3 },
             Fact::Ended { service, op, outcome: Outcome::Unknown },
             Fact::Audited { service, op, present: true },
             Fact::RoleClaimed { resource, role: Role::Controller, term },

@@ -123,6 +123,13 @@ pub enum Fact {
         /// What it writes or reads, hashed: the key of the later audit.
         content: ContentHash,
     },
+    /// Which thread of a closed loop invokes an operation in the same step, unless it is the first.
+    Threaded {
+        /// Which operation.
+        op: OpId,
+        /// From 0, within its process.
+        thread: u32,
+    },
     /// The client heard how it ended.
     Ended {
         /// Which service.

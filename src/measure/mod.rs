@@ -69,6 +69,8 @@ pub struct Measures {
     disturbed: Option<SimTime>,
     /// Requests that are open before anything is measured.
     early: BTreeMap<OpId, (ServiceName, ProcessId, SimTime)>,
+    /// Of open requests that are not the first thread's.
+    threads: BTreeMap<OpId, u32>,
     services: Vec<outage::Tracker>,
     losses: Vec<loss::Tracker>,
     silences: Vec<silence::Tracker>,
@@ -93,7 +95,8 @@ pub struct ServiceMeasure {
     pub rto_first: Option<SimDuration>,
     /// The longest gap between acknowledgements around the onset.
     pub ack_gap: Option<SimDuration>,
-    /// The longest time that each client process went without an acknowledgement, ascending.
+    /// The longest time that each client went without an acknowledgement, ascending; each thread of
+    /// a closed loop is one.
     pub silences: Vec<SimDuration>,
     /// How long ago what a read showed had been replaced, at most; none: nobody reads what others
     /// write.
@@ -143,6 +146,7 @@ impl Measures {
             since: setup.since,
             disturbed: None,
             early: BTreeMap::new(),
+            threads: BTreeMap::new(),
             services: (0..services).map(|_| outage::Tracker::new(setup)).collect(),
             losses: (0..services).map(|_| loss::Tracker::default()).collect(),
             silences: (0..services).map(|_| silence::Tracker::default()).collect(),
@@ -163,7 +167,8 @@ impl Measures {
         let service = service.0 as usize;
         if let Some(tracker) = self.services.get_mut(service) {
             tracker.invoked(at, by, op);
-            self.silences[service].invoked(at, by);
+            let thread = self.threads.get(&op).copied().unwrap_or(0);
+            self.silences[service].invoked(at, (by, thread));
         }
     }
 
@@ -190,20 +195,22 @@ impl Measures {
                 loss.invoked(op, bytes);
             }
         } else if let Fact::Ended { service, op, outcome } = *fact {
-            let early = self.early.remove(&op);
+            let (early, thread) = (self.early.remove(&op), self.threads.remove(&op).unwrap_or(0));
             if let Some(tracker) = self.services.get_mut(service.0 as usize) {
                 if let (Some((.., invoked)), Outcome::Served) = (early, outcome) {
                     tracker.warmed(invoked, entry.at);
                 }
                 tracker.ended(entry, op, outcome);
                 if let Outcome::Served | Outcome::Refused = outcome {
-                    self.silences[service.0 as usize].served(entry.at, entry.by);
+                    self.silences[service.0 as usize].served(entry.at, (entry.by, thread));
                 }
             }
             if let Some(loss) = self.losses.get_mut(service.0 as usize) {
                 loss.ended(entry.at, op, outcome);
             }
             self.staleness.ended(entry.at, service, op, outcome == Outcome::Served);
+        } else if let Fact::Threaded { op, thread } = *fact {
+            self.threads.insert(op, thread);
         } else if let Fact::Touched { op, object, action, content } = *fact {
             self.staleness.touched(entry.at, op, (object, action), content);
         } else if let Fact::Answered { op, content, .. } = *fact {

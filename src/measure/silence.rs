@@ -1,5 +1,6 @@
 //! Silence: the longest time that each client went without an acknowledgement.
 //!
+//! A client is a process, or each of its threads where these call in closed loops.
 //! A silence counts where it ends: after the first fault, or after the warm-up if nothing strikes.
 //! One that is open when the load stops ends there.
 //!
@@ -11,6 +12,9 @@ use std::collections::BTreeMap;
 
 use crate::engine::id::ProcessId;
 use crate::engine::time::{SimDuration, SimTime};
+
+/// A process, and which of its threads.
+pub(super) type Caller = (ProcessId, u32);
 
 #[derive(Clone, Copy, Debug)]
 struct Client {
@@ -29,20 +33,20 @@ impl Client {
 /// One service's clients.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
-    clients: BTreeMap<ProcessId, Client>,
+    clients: BTreeMap<Caller, Client>,
     struck: bool,
     stopped: bool,
 }
 
 impl Tracker {
-    pub(super) fn invoked(&mut self, at: SimTime, by: ProcessId) {
+    pub(super) fn invoked(&mut self, at: SimTime, by: Caller) {
         if !self.stopped {
             let new = Client { heard: at, longest: SimDuration::ZERO };
             self.clients.entry(by).or_insert(new);
         }
     }
 
-    pub(super) fn served(&mut self, at: SimTime, by: ProcessId) {
+    pub(super) fn served(&mut self, at: SimTime, by: Caller) {
         if let Some(client) = self.clients.get_mut(&by).filter(|_| !self.stopped) {
             client.hears(at);
         }
@@ -79,7 +83,7 @@ mod tests {
     fn each_client_has_its_own_silence_and_what_was_before_the_fault_is_forgotten() {
         let at = |ms: u64| SimTime::from_nanos(ms * 1_000_000);
         let ms = SimDuration::from_millis;
-        let (one, other) = (ProcessId(1), ProcessId(2));
+        let (one, other) = ((ProcessId(1), 0), (ProcessId(1), 1));
         let mut tracker = Tracker::default();
         tracker.invoked(at(0), one);
         tracker.invoked(at(10), other);

@@ -297,6 +297,7 @@ impl Behaviour {
             | Fact::Led { .. }
             | Fact::Reached { .. }
             | Fact::Collided { .. }
+            | Fact::Threaded { .. }
             | Fact::Touched { .. }
             | Fact::Answered { .. }
             | Fact::Confirmed { .. }

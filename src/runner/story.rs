@@ -88,6 +88,7 @@ impl Story {
             Fact::CopyPromoted { .. } | Fact::Formatted { .. } => Weight::Step,
             Fact::Truncated { .. } => Weight::Detail,
             Fact::Invoked { .. }
+            | Fact::Threaded { .. }
             | Fact::Touched { .. }
             | Fact::Ended { .. }
             | Fact::Answered { .. }

@@ -43,6 +43,9 @@ impl Words<'_> {
             Fact::Invoked { service, op, .. } => {
                 format!("calls {}: operation {:x}", self.service(service), op.0)
             }
+            Fact::Threaded { op, thread } => {
+                format!("gives operation {:x} to thread {thread}", op.0)
+            }
             Fact::Ended { op, outcome, .. } => format!("operation {:x} {}", op.0, ending(outcome)),
             Fact::Touched { op, object, action, .. } => {
                 format!("operation {:x} {} object {:x}", op.0, verb(action), object.0)

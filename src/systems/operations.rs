@@ -105,6 +105,14 @@ impl Operations {
         ContentHash(hash(&op.0.to_le_bytes()))
     }
 
+    /// Before an operation of a closed loop is invoked: each thread waits for itself.
+    pub fn note_thread(op: OpId, thread: usize, ctx: &mut Ctx<'_>) {
+        if thread != 0 {
+            let thread = u32::try_from(thread).expect("threads are few");
+            ctx.note(Fact::Threaded { op, thread });
+        }
+    }
+
     /// The process has started.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.count = (ctx.starts() - 1) << 24; // a restarted process numbers on
@@ -140,6 +148,7 @@ impl Operations {
         self.count += 1;
         let Operations { service, writes: write, bytes, .. } = *self;
         let content = Self::content_of(op);
+        Self::note_thread(op, thread, ctx); // an open load's timer is that of the first
         ctx.note(Fact::Invoked { service, op, write, bytes, content });
         let operation = Operation { op, began: ctx.now().monotonic };
         let thread = match self.arrival {

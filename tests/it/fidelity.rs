@@ -4,7 +4,7 @@
 //! Never here: the full comparison, with its plots (docs/FIDELITY.md says how that is made).
 //! Modelled on: docs/FIDELITY.md.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
@@ -13,9 +13,6 @@ use hadr::campaign::drill::load_drill;
 use hadr::campaign::part::Part;
 use hadr::campaign::pool::Pool;
 use hadr::campaign::validate::{Match, validate};
-use hadr::engine::time::SimDuration;
-use hadr::history::Fact;
-use hadr::runner::Watch;
 use hadr::runner::objectives::Asked;
 use hadr::scenario::Vocabulary;
 use hadr::systems::Registry;
@@ -73,7 +70,7 @@ const GROUPS: [&[&str]; 16] = [
 
 /// Rows that disagree, and whose reason docs/FIDELITY.md or docs/fidelity/ states: an experiment,
 /// and how they begin.
-const KNOWN: [(&str, &str); 2] = [("zk3-first-start", "zk-"), ("dn-stop", "hdfs-read, client 4")];
+const KNOWN: [(&str, &str); 1] = [("zk3-first-start", "zk-")];
 
 /// Holds measurements against their scenarios.
 fn agree(stems: &[&str]) {
@@ -201,31 +198,4 @@ fn other_limits_and_hedging_clients_do_what_they_did() {
 #[test]
 fn one_of_two_servers_goes_on_alone_when_it_did() {
     agree(GROUPS[15]);
-}
-
-/// The real readers were threads of one process, which the rows of a table cannot tell apart. In
-/// seven runs of ten one read waited twice for the lost DataNode, and in none did two.
-#[test]
-fn of_readers_that_share_their_connections_often_one_waits_twice() {
-    let threads = ["workload.1.clients=1", "workload.1.threads=4"];
-    let case = Case::load("../fidelity/dn-stop", &threads).expect("a scenario");
-    let long_reads = |seed| {
-        let (mut invoked, mut long) = (BTreeMap::new(), 0);
-        let run = case.open(seed, Watch { history: true, ..Watch::default() });
-        for entry in run.finish_watched().history {
-            let fact = Fact::read(&entry.note);
-            if let Some(Fact::Invoked { op, write: false, .. }) = fact {
-                invoked.insert(op, entry.at);
-            } else if let Some(Fact::Ended { op, .. }) = fact
-                && let Some(at) = invoked.remove(&op)
-            {
-                long += u32::from(SimDuration::from_secs(120) <= entry.at.since(at));
-            }
-        }
-        long
-    };
-    let runs: Vec<u32> = (0..30).map(long_reads).collect();
-    let with = |reads| runs.iter().filter(|long| **long == reads).count();
-    // The 95 % interval of seven in ten (Clopper and Pearson) is 0.35 to 0.93.
-    assert!((11..=27).contains(&with(1)) && with(0) + with(1) == 30, "{runs:?}");
 }

@@ -26,7 +26,7 @@ use crate::engine::process::{ConnEvent, Input, Process, Tag};
 use crate::engine::small_map::SmallMap;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{Fact, OpId, Outcome};
-use crate::systems::Arrival;
+use crate::systems::{Arrival, Operations};
 
 const START_PHASE: dice::Purpose = dice::Purpose::named("hdfs-client/start-phase");
 const ARRIVAL: dice::Purpose = dice::Purpose::named("hdfs-client/arrival");
@@ -179,6 +179,7 @@ impl HdfsClient {
         let ClientLoad { service, writes: write, fresh, .. } = self.load;
         let reads = if write { None } else { self.read_target(op, ctx) };
         let of = reads.unwrap_or(op);
+        Operations::note_thread(op, thread as usize, ctx);
         ctx.note(Fact::Invoked { service, op, write, bytes: 0, content: content_of(of) });
         if self.under_way.len() >= UNDER_WAY_MAX {
             ctx.note(Fact::Ended { service, op, outcome: Outcome::Failed });

@@ -25,6 +25,7 @@ use crate::engine::log::Log;
 use crate::engine::process::{Input, Port, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{ContentHash, Fact, NoteName, OpId, Outcome, ServiceName};
+use crate::systems::Operations;
 use brief::Brief;
 use shared::SharedCall;
 
@@ -309,6 +310,9 @@ impl ZkWorkloadClient {
             Task::Read(_) | Task::Own { .. } | Task::Watch(_) => self.read,
         };
         let bytes = if write { WRITE_BYTES.into() } else { 0 };
+        if let Some(Pace::Closed(_)) = session.pace() {
+            Operations::note_thread(op, n, ctx);
+        }
         ctx.note(Fact::Invoked { service, op, write, bytes, content: content_of(op) });
         if UNDER_WAY_MAX <= session.under_way.len() + session.waiting.len() {
             ctx.note(Fact::Ended { service, op, outcome: Outcome::Failed });

@@ -194,6 +194,7 @@ impl Stage {
                     assert_eq!(name, AUDIT_ENDED);
                     self.audit_ended = Some(fields);
                 }
+                Some(Fact::Threaded { thread, .. }) => assert_ne!(thread, 0),
                 other => panic!("a client notes no {other:?}"),
             }
         }
