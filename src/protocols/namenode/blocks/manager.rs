@@ -159,13 +159,14 @@ impl BlockManager {
         !self.postpones
     }
 
-    /// Whether a report that waits would condemn a copy that counts as a good one.
+    /// Whether a report that waits would condemn a copy that counts as a good one. One that was
+    /// left open may be no old news: a power cut tears copies that were whole.
     pub fn waits_to_condemn(&self, stored: &StoredBlocks) -> bool {
         self.queued.values().flatten().any(|(at, event)| {
             let Event::Has(reported) = *event else { return false };
             let id = reported.copy.block;
             stored.get(id).is_some_and(|block| self.is_corrupt(reported, block))
-                && reported.state != ReplicaState::Finalized
+                && reported.state == ReplicaState::BeingWritten
                 && self.state_at(id, *at) == Some(State::Live)
         })
     }

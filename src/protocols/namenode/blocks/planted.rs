@@ -121,6 +121,21 @@ fn what_a_datanode_said_first_does_not_count_again() {
     assert_eq!(counted, [1, 0].map(|counted| Recount { copies: 1, counted }));
 }
 
+/// The promotion condemns both. Only the first is a bug, and a search must not accuse the second.
+#[test]
+fn a_copy_that_a_power_cut_has_torn_is_no_good_copy() {
+    let mut tree = Namespace::formatted(0);
+    let [old, copy] = recovered(&mut tree);
+    let torn = Event::Has(Reported { copy, state: ReplicaState::LeftOpen });
+    let is_accused = |events: [Event; 2]| {
+        let mut manager = manager(Rules::HONEST);
+        manager.events(ONE, &events, tree.blocks());
+        (manager.postponed(), manager.waits_to_condemn(tree.blocks()))
+    };
+    assert_eq!(is_accused([being_written(old), finished(copy)]), (1, true));
+    assert_eq!(is_accused([finished(copy), torn]), (1, false));
+}
+
 /// HDFS-6289: a DataNode dies that has an old copy.
 #[test]
 fn what_the_dead_have_said_stops_no_promotion() {
