@@ -18,6 +18,9 @@ use crate::systems::Registry;
 /// A run that goes on for longer goes in circles (a server that finds no room for its epoch joins
 /// its leader 300 times a second) and costs as much as fifty others.
 const EVENTS_MAX: u64 = 300_000;
+/// Large designs have more than that in the 25 minutes that they must be watched for, from their
+/// heartbeats alone: some five a second and process. They get twice as many.
+const EVENTS_PER_PROCESS_MAX: u64 = 15_000;
 
 /// What a search learns of a run.
 #[derive(Clone, Debug)]
@@ -63,14 +66,13 @@ impl Session {
         registry: Arc<Registry>,
         seed: u64,
     ) -> Result<Session, String> {
-        let mut session = Session::open(scenario, registry, seed, Watch::default())?;
-        session.advance(SimTime::START + session.scenario.run.warm_up);
+        let mut session = Session::warm_up(scenario, registry, (seed, Watch::default()))?;
         session.behaviour = Some(Behaviour::new(&session.roles(), &session.registry));
         session.ends_when_violated = true;
         session.injuries.leave_unexplained();
-        session.injuries.keep_open(true);
         session.world.watch_marks();
-        session.world.limit_events(session.world.events() + EVENTS_MAX);
+        let events = EVENTS_MAX.max(EVENTS_PER_PROCESS_MAX * session.world.process_count() as u64);
+        session.world.limit_events(session.world.events() + events);
         Ok(session)
     }
 

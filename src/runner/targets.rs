@@ -4,6 +4,8 @@
 //! Never here: what is done to them.
 //! Modelled on: DESIGN 3.6: a role is a selector over claims in history.
 
+use std::collections::BTreeMap;
+
 use super::claims::Claims;
 use super::injuries::Who;
 use crate::engine::dice::{Address, Purpose, below, entity, weather};
@@ -167,10 +169,8 @@ impl<'a> Targets<'a> {
                 all.sort_by_key(|process| world.connections_to(*process));
                 all
             }
-            systems::Who::Minority => {
-                return self.draw(all.clone(), all.len().saturating_sub(1) / 2, fault);
-            }
-            systems::Who::Majority => return self.draw(all.clone(), all.len() / 2 + 1, fault),
+            systems::Who::Minority => return self.draw(&all, |voters| (voters - 1) / 2, fault),
+            systems::Who::Majority => return self.draw(&all, |voters| voters / 2 + 1, fault),
         };
         match pick {
             Pick::All => found,
@@ -180,10 +180,17 @@ impl<'a> Targets<'a> {
         }
     }
 
-    /// So many of them, addressed by the fault's name.
-    fn draw(&self, of: Vec<ProcessId>, count: usize, fault: &str) -> Vec<ProcessId> {
-        let mut drawn = self.shuffled(of, fault);
-        drawn.truncate(count);
+    /// So many of each group, which is a quorum of its own; addressed by the fault's name.
+    fn draw(&self, of: &[ProcessId], count: fn(usize) -> usize, fault: &str) -> Vec<ProcessId> {
+        let mut quorums: BTreeMap<Option<&str>, Vec<ProcessId>> = BTreeMap::new();
+        for placed in self.population.all().iter().filter(|placed| of.contains(&placed.process)) {
+            quorums.entry(placed.group.as_deref()).or_default().push(placed.process);
+        }
+        let some = |voters: Vec<ProcessId>| {
+            let count = count(voters.len());
+            self.shuffled(voters, fault).into_iter().take(count)
+        };
+        let mut drawn: Vec<ProcessId> = quorums.into_values().flat_map(some).collect();
         drawn.sort_unstable();
         drawn
     }

@@ -29,7 +29,7 @@ fn without_disaster(scenario: &Scenario) -> Option<Scenario> {
 }
 
 impl Session {
-    /// The warm-up of a design.
+    /// The warm-up of a design. Its plan stays open: that what brings it up is over is no heal.
     ///
     /// # Errors
     /// What a role's builder refuses.

@@ -240,9 +240,9 @@ pub enum Who {
     Stores,
     /// All, ordered by how many connections others have open to them; the newest has most.
     Busiest,
-    /// The largest number that a majority can lose, drawn.
+    /// The largest number that a majority can lose, drawn; of each group.
     Minority,
-    /// The smallest number that is a majority, drawn.
+    /// The smallest number that is a majority, drawn; of each group.
     Majority,
 }
 

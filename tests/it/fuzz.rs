@@ -7,7 +7,7 @@
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use hadr::campaign::fuzz::{Search, Searched};
 use hadr::campaign::pool::Pool;
@@ -51,6 +51,12 @@ impl Design {
 
     /// With a historic bug, until something is found.
     fn search_planted(&self, plant: &str, jobs: usize, runs: u64) -> Searched {
+        let stop = AtomicBool::new(false);
+        let pool = Pool { jobs: NonZeroUsize::new(jobs), progress: &|_| {}, stop: &stop };
+        self.search_in(&pool, plant, runs)
+    }
+
+    fn search_in(&self, pool: &Pool<'_>, plant: &str, runs: u64) -> Searched {
         let scenario = self.with(&["run.jitter=0s".to_string()]);
         let unplanted = scenario.clone();
         let honest = |seed| {
@@ -75,9 +81,7 @@ impl Design {
             guided: true,
             first: !plant.is_empty(),
         };
-        let stop = AtomicBool::new(false);
-        let pool = Pool { jobs: NonZeroUsize::new(jobs), progress: &|_| {}, stop: &stop };
-        search.run(&pool).expect("no run panics")
+        search.run(pool).expect("no run panics")
     }
 }
 
@@ -169,6 +173,31 @@ fn a_search_does_not_depend_on_threads() {
 }
 
 #[test]
+fn who_stops_a_search_does_not_wait_for_a_whole_round() {
+    let design = Design::of("zookeeper");
+    let stop = AtomicBool::new(false);
+    let progress = |_| stop.store(true, Ordering::Relaxed);
+    let pool = Pool { jobs: NonZeroUsize::new(1), progress: &progress, stop: &stop };
+    assert_eq!(design.search_in(&pool, "", 512), design.search(1, 16));
+}
+
+/// Three of all eight may be most of the city's five: a search took that for a loss to be borne.
+#[test]
+fn a_minority_is_one_of_each_quorum() {
+    for (selector, of_each) in [("jn-minority", [2, 1]), ("jn-majority", [3, 2])] {
+        let fault = format!(r#"fault=[{{kind="kill",target="{selector}",at="0s",until="never"}}]"#);
+        let sets = [&fault, "run.warm_up=1s", "run.jitter=0s", "run.horizon=1s", "workload=[]"];
+        let case = Case::load("../architectures/sites/metro-active-active-remote-warm", &sets);
+        let case = case.expect("a scenario");
+        for seed in 0..8 {
+            let struck = case.run(seed).faults[0].target.clone();
+            let (city, remote): (Vec<_>, Vec<_>) = struck.split(' ').partition(|jn| *jn <= "jn5");
+            assert_eq!([city.len(), remote.len()], of_each, "{struck}");
+        }
+    }
+}
+
+#[test]
 fn what_is_drawn_can_be_written_and_read() {
     let design = Design::of("hdfs-ha");
     let palette = design.with(&[]).palette(&design.words);
@@ -200,17 +229,28 @@ fn a_stored_finding_repeats_what_was_set_over_its_scenario() {
 /// branch goes: it does not wait for a design that only limps.
 #[test]
 fn faults_added_to_a_warm_run_do_what_they_do_in_a_file() {
-    let design = Design::of("zookeeper");
-    let calm = design.with(&["run.jitter=0s".to_string()]);
+    added_faults_do_what_they_do_in_a_file("zookeeper", 20);
+}
+
+/// Else the end of that command is taken for the last heal, and no service can stay away after it.
+#[test]
+fn so_they_do_where_an_operator_has_brought_the_design_up() {
+    added_faults_do_what_they_do_in_a_file("hdfs-ha-by-hand", 3);
+}
+
+fn added_faults_do_what_they_do_in_a_file(design: &str, plans: u64) {
+    let design = Design::of(design);
+    let mut calm = design.with(&["run.jitter=0s".to_string()]);
+    Arc::make_mut(&mut calm).faults.retain(Fault::brings_up);
     let palette = calm.palette(&design.words);
-    let warm = Session::warm(calm, design.registry.clone(), 5).expect("it can be built");
+    let warm = Session::warm(calm.clone(), design.registry.clone(), 5).expect("it can be built");
     let (zero, watch) = (warm.now(), Watch::default());
-    for plan in drawn(&palette, 20) {
+    for plan in drawn(&palette, plans) {
         let mut branch = warm.clone();
         branch.add_faults(&[looked_after()]);
         branch.add_faults(&plan);
         let judged = branch.judge();
-        let all: Vec<Fault> = [looked_after()].into_iter().chain(plan).collect();
+        let all = [&calm.faults[..], &[looked_after()], &plan].concat();
         let faults = format!("fault={}", written::list(&all, &design.words));
         let run = |more: &[String]| {
             let sets = [&["run.jitter=0s".to_string(), faults.clone()], more].concat();

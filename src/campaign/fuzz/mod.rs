@@ -169,11 +169,10 @@ impl Search<'_> {
             let branches: Vec<Branch> = (0..left)
                 .map(|nth| self.branch((&reached, &corpus), &calm, round * BRANCHES + nth))
                 .collect();
-            for tried in self.round(&branches, pool)? {
+            for tried in self.round(&branches, searched.runs, pool)? {
                 self.reach(&mut reached, &tried.judged.behaviour);
                 Search::learn(tried, &mut corpus, &mut searched);
             }
-            (pool.progress)(usize::try_from(searched.runs).unwrap_or(usize::MAX));
             round += 1;
             if self.first && !searched.found.is_empty() {
                 break;
@@ -195,18 +194,26 @@ impl Search<'_> {
         }
     }
 
-    /// Only a finding ends a round early, not whoever stops the search.
-    fn round(&self, branches: &[Branch], pool: &Pool<'_>) -> Result<Vec<Tried>, Aborted> {
+    /// A finding ends it behind its branch, and so does whoever stops the search: a whole round of
+    /// a large design takes minutes. So many runs were `made` before.
+    fn round(
+        &self,
+        branches: &[Branch],
+        made: u64,
+        pool: &Pool<'_>,
+    ) -> Result<Vec<Tried>, Aborted> {
         let finds = |run: &Tried| !(run.is_excused || run.judged.violations.is_empty());
         let is_last = |branch: &Result<Vec<Tried>, Aborted>| match branch {
             Ok(runs) => self.first && runs.iter().any(finds),
             Err(_) => true,
         };
-        let found = AtomicBool::new(false);
-        let pool = Pool { stop: &found, progress: &|_| {}, ..*pool };
-        let tried = pool.run(branches.len(), |nth| {
+        let is_over = AtomicBool::new(false);
+        let round = Pool { stop: &is_over, progress: &|_| {}, ..*pool };
+        let tried = round.run(branches.len(), |nth| {
             let branch = self.explore(&branches[nth]);
-            found.fetch_or(is_last(&branch), Ordering::Relaxed);
+            (pool.progress)(usize::try_from(made).unwrap_or(usize::MAX));
+            let is_stopped = pool.stop.load(Ordering::Relaxed);
+            is_over.fetch_or(is_last(&branch) || is_stopped, Ordering::Relaxed);
             branch
         });
         let mut tried = tried.expect("a branch catches the panics of its runs");

@@ -42,26 +42,21 @@ impl Search<'_> {
         let dealt = faults.iter().zip((1..=Search::LEGS_OF_PAIRS).cycle());
         let own = dealt.filter(|(_, to)| *to == leg).map(|(fault, _)| at_rest(fault));
         let firsts = if leg == 0 { vec![Vec::new()] } else { own.collect() };
-        let firsts = self.round(&[start(firsts)], pool)?;
+        let firsts = self.round(&[start(firsts)], 0, pool)?;
         let mut branches: Vec<Branch> = firsts.iter().flat_map(|run| after(run, &faults)).collect();
         if leg == 0 {
             branches.push(start(faults.iter().map(at_rest).collect()));
         }
         for some in branches.chunks(ROUND) {
-            if self.is_done(&searched, pool) {
+            if pool.stop.load(Ordering::Relaxed) || self.first && !searched.found.is_empty() {
                 break;
             }
-            for tried in self.round(some, pool)? {
+            for tried in self.round(some, searched.runs, pool)? {
                 Search::learn(tried, &mut corpus, &mut searched);
             }
         }
         searched.features = corpus.features();
         Ok(searched)
-    }
-
-    fn is_done(&self, searched: &Searched, pool: &Pool<'_>) -> bool {
-        (pool.progress)(usize::try_from(searched.runs).unwrap_or(usize::MAX));
-        pool.stop.load(Ordering::Relaxed) || self.first && !searched.found.is_empty()
     }
 }
 

@@ -150,9 +150,10 @@ impl Design {
     fn heard(&self, seed: u64) -> Result<Vec<String>, Failure> {
         let restarts =
             "{kind=\"restart\",target=\"everything\",at=\"1s\",down=\"3s\",pause=\"12s\"}";
-        let scenario = Arc::new(self.read(&[format!("fault=[{restarts}]")])?);
+        let plan = self.read(&[format!("fault=[{restarts}]")])?.faults;
+        let mut scenario = self.calm(&[])?;
+        Arc::make_mut(&mut scenario).faults.extend(plan.iter().cloned());
         let watch = Watch { census: true, ..Watch::default() };
-        let plan = scenario.faults.iter().filter(|fault| !fault.brings_up()).cloned().collect();
         let session = Session::open(scenario, self.registry.clone(), seed, watch);
         let bad = |why| Failure::BadInput(format!("{}: {why}", self.file));
         let session = session.map_err(bad)?;

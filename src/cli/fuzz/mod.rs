@@ -73,7 +73,7 @@ pub(super) struct FuzzArgs {
     #[command(flatten)]
     pub(super) parts: PartArgs,
 
-    /// Stop after this time instead, at the end of a round: 60s, 5m
+    /// Stop after this time instead; a finding is made small after it: 60s, 5m
     #[arg(long, value_name = "SPAN", value_parser = super::common::span, help_heading = "Search")]
     time: Option<SimDuration>,
 

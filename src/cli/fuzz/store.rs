@@ -132,7 +132,10 @@ impl Design {
         let watch = Watch { story: true, ..Watch::default() };
         let record = which.simulate((*self.registry).clone(), watch)?.record;
         finding.digests = [hex(record.digest), hex(record.history_digest)];
-        self.write(&shrunk.case, &finding, told)?;
+        // The smaller run has other times, and perhaps other services.
+        let again = record.violations.iter().find(|again| again.property == finding.property);
+        let claim = again.map_or(told[0], |again| &again.claim);
+        self.write(&shrunk.case, &finding, [claim, told[1]])?;
         let breaks = |record: &Record| {
             record.violations.iter().any(|again| again.property == finding.property)
         };

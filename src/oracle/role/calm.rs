@@ -50,7 +50,7 @@ impl Checker for Calm {
         let (changes, first) = (*changes, *first);
         if CHANGES_MAX < changes {
             let what = findings.resource(resource);
-            let claim = format!("{what} changes hands for the {changes}th time since all settled");
+            let claim = format!("{what} has changed hands {changes} times since all settled");
             findings.against(&PROPERTY, entry, first, claim);
         }
     }

@@ -100,12 +100,12 @@ const SELECTORS: [SelectorSpec; 5] = [
         name: "jn-minority",
         of: "journalnode",
         who: Who::Minority,
-        meaning: "as many JournalNodes as a majority can lose",
+        meaning: "as many JournalNodes of each quorum as a majority can lose",
     },
     SelectorSpec {
         name: "jn-majority",
         of: "journalnode",
         who: Who::Majority,
-        meaning: "so many JournalNodes that the rest is no quorum",
+        meaning: "so many JournalNodes of each quorum that the rest is none",
     },
 ];

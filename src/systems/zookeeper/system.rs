@@ -169,13 +169,13 @@ const SELECTORS: [SelectorSpec; 5] = [
         name: "zk-minority",
         of: SERVER_ROLE,
         who: Who::Minority,
-        meaning: "as many ZooKeeper servers as a majority can lose",
+        meaning: "as many servers of each ZooKeeper ensemble as a majority can lose",
     },
     SelectorSpec {
         name: "zk-majority",
         of: SERVER_ROLE,
         who: Who::Majority,
-        meaning: "so many ZooKeeper servers that the rest is no quorum",
+        meaning: "so many servers of each ZooKeeper ensemble that the rest is no quorum",
     },
 ];
 
