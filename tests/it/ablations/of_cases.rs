@@ -56,6 +56,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "scenarios/cases/metastore/metastore-kill.toml",
     },
     Ablation {
+        of: "hms: client",
+        dropped: "the last time-out closes the socket too",
+        file: "src/clients/metastore/mod.rs",
+        at: "if «self.options.failure_retries <= self.failures» => {",
+        instead: "false",
+        test: "scenarios/cases/metastore/a-late-answer-fails-the-next-call.toml",
+    },
+    Ablation {
         of: "hms: warehouse",
         dropped: "a table needs no directory",
         file: "src/systems/hms/server.rs",

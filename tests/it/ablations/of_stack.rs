@@ -272,6 +272,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "a_difference_tells_what_came_and_what_went",
     },
     Ablation {
+        of: "sites: copies of HDFS",
+        dropped: "a restarted job forgets where others write",
+        file: "src/systems/hdfs/distcp.rs",
+        at: "(Some(*snapshot), «theirs.clone()»);",
+        instead: "BTreeSet::new()",
+        test: "scenarios/cases/sites/active-active/a-restarted-job-echoes-no-deletion.toml",
+    },
+    Ablation {
         of: "sites: snapshots",
         dropped: "the blocks of a deleted file go, whoever has it",
         file: "src/protocols/namenode/snapshots.rs",
