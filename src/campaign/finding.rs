@@ -59,8 +59,11 @@ impl<'a> Workbench<'a> {
             violations.first().is_some_and(|found| found.property == property)
         };
         let smaller = |case: &Case| {
-            let run = self.warm(&case.sets);
-            let mut sets = run.map(|run| run.scenario().smaller()).unwrap_or_default();
+            let Some((run, judged)) = self.warm(&case.sets).zip(self.judge(case)) else {
+                return Vec::new();
+            };
+            let struck = judged.fates_of(&case.plan).flat_map(|(one, _)| run.roles_struck(one));
+            let mut sets = run.scenario().smaller(&struck.collect());
             if case.plan.iter().any(takes_from_all) {
                 // A minority must not become a majority, which excuses any loss.
                 sets.retain(|set| !set.starts_with("topology.roles."));

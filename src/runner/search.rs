@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::behaviour::Behaviour;
 use super::session::{Session, Watch};
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::{Fault, Injury};
+use crate::faults::{Fate, Fault, Injury};
 use crate::oracle::sometimes::Reached;
 use crate::oracle::{Gap, Violation};
 use crate::scenario::Scenario;
@@ -114,6 +114,15 @@ impl Session {
             self.advance(until);
         }
         false
+    }
+
+    /// The roles that a fault has struck in a branch of this run, by process or by host.
+    pub fn roles_struck(&self, injury: &Injury) -> Vec<&str> {
+        let Fate::Struck { processes, hosts, .. } = &injury.fate else { return Vec::new() };
+        let all = self.population.all().iter();
+        let struck =
+            all.filter(|one| processes.contains(&one.process) || hosts.contains(&one.host));
+        struck.map(|one| &*one.role).collect()
     }
 
     /// The role of each process, by its id.

@@ -4,7 +4,7 @@
 //! Never here: whether a smaller one still shows what the larger one did.
 //! Modelled on: DEMi, which takes away nodes as it takes away messages.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::model::{Arrival, Load, Scenario};
 use super::written::text;
@@ -22,8 +22,9 @@ fn size(load: &Load) -> (u64, u64) {
 
 impl Scenario {
     /// `path=value` as after `--set`, the boldest first. Following any of them again and again
-    /// comes to an end.
-    pub fn smaller(&self) -> Vec<String> {
+    /// comes to an end. Of the roles that are `struck` two processes stay: that one alone does not
+    /// bear a fault is no news, and not what the larger design suffered from.
+    pub fn smaller(&self, struck: &BTreeSet<&str>) -> Vec<String> {
         let mut sets = Vec::new();
         let sizes: Vec<_> = self.loads.iter().map(size).collect();
         let now: u64 = sizes.iter().map(|(clients, calls)| clients * 60 + calls).sum();
@@ -46,7 +47,8 @@ impl Scenario {
             *counts.entry(&process.role).or_default() += 1;
         }
         for (role, count) in counts {
-            let fewer = [1, 3, count - 1].into_iter().filter(|fewer| (1..count).contains(fewer));
+            let lawful = if struck.contains(role) { 2..count } else { 1..count };
+            let fewer = [1, 3, count - 1].into_iter().filter(|fewer| lawful.contains(fewer));
             sets.extend(fewer.map(|fewer| format!("topology.roles.{role}={fewer}")));
         }
         sets

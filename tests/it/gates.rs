@@ -120,6 +120,29 @@ fn a_search_finds_what_never_comes_back_and_a_replay_says_what_became_of_it() {
     assert_eq!(replay(&of("role/beleif")), 2);
 }
 
+/// Orchestrator recovers once an hour. A database that is alone stays away as well, when it
+/// starts `read_only`, but for a reason that this design has not.
+#[test]
+fn a_finding_keeps_the_spare_of_what_it_strikes_and_tells_of_its_own_run() {
+    let folder = Folder::new();
+    let base = format!("{}/scenarios/cases/metastore/base.toml", env!("CARGO_MANIFEST_DIR"));
+    let kill = |at| format!("{{ kind='kill', target='primary-database', at='{at}', for='10s' }}");
+    let (first, second) = (kill("0s"), kill("60s"));
+    let design = format!(
+        "include = {base:?}\ntopology.roles.database-manager = 1\nconfig.mysql.read_only = 'ON'\n\
+         workload = [{{ service='hms-ddl', clients=1, rate='1/s' }}]\nfault = [{first}, {second}]"
+    );
+    let (design, out) = (folder.file("design.toml", &design), folder.path("found"));
+    let (text, told, status) =
+        outcome(&["fuzz", &design, "--runs", "1", "--out", &out.to_string_lossy()]);
+    assert!(status == 1 && told.contains("making its plan small"), "{told}");
+    let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
+    let finding = folder.read(&file.expect("its name").path().to_string_lossy());
+    assert!(finding.contains("metastore = 1") && !finding.contains("database = 1"), "{finding}");
+    let (_, claim) = finding.lines().next().and_then(|top| top.split_once(": ")).expect("a claim");
+    assert!(text.contains(&format!(" s: {claim}\n")), "{claim} is not the verdict of:\n{text}");
+}
+
 #[test]
 fn a_finding_whose_faults_strike_no_more_is_not_mended() {
     let folder = Folder::new();

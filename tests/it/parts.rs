@@ -104,7 +104,7 @@ fn a_part_stores_what_it_finds() {
     let (_, said, status) = outcome(&part.split(' ').collect::<Vec<_>>());
     assert_eq!(status, 0, "{said}");
     let (claim, file) = said.trim().split_once("\n  hadr replay ").expect(&said);
-    assert!(claim.starts_with("role/standby-outlives: "), "{said}");
+    assert!(claim.contains("\nrole/standby-outlives: "), "{said}");
     let (judged, ..) = outcome(&["replay", file]);
     assert!(judged.contains("role/standby-outlives breaks; same run"), "{judged}");
 }

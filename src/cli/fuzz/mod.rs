@@ -221,6 +221,10 @@ impl FuzzArgs {
         let never = AtomicBool::new(false);
         let pool = Pool { jobs: self.jobs, progress: &|_| {}, stop: &never };
         let (property, claim) = (found.violation.property, &found.violation.claim);
+        if !self.output.style.quiet {
+            // Of a large design that takes minutes.
+            complain(&format!("run {} breaks {property}; making its plan small", found.run));
+        }
         let stored = design.store(found, &pool);
         stored.inspect_err(|_| complain(&format!("found, and not kept: {property}: {claim}")))
     }
