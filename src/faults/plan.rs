@@ -71,9 +71,9 @@ pub struct Target {
 /// Which of several that a selector finds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pick {
-    /// The one whose claim is newest.
+    /// The one whose claim is newest; of several clusters, in the first that has one.
     Newest,
-    /// The one whose claim is oldest.
+    /// The one whose claim is oldest, likewise.
     Oldest,
     /// The one that the topology names first: of several clusters, that of the first.
     First,

@@ -172,11 +172,15 @@ impl<'a> Targets<'a> {
             systems::Who::Minority => return self.draw(&all, |voters| (voters - 1) / 2, fault),
             systems::Who::Majority => return self.draw(&all, |voters| voters / 2 + 1, fault),
         };
+        // Which of two clusters came up last is chance, and the second may serve nobody.
+        let first = found.iter().copied().min();
+        let group = |process| self.population.of_process(process).map(|placed| &placed.group);
+        let mut near = found.iter().copied().filter(|one| group(*one) == first.and_then(group));
         match pick {
             Pick::All => found,
-            Pick::Newest => found.last().copied().into_iter().collect(),
-            Pick::First => found.into_iter().min().into_iter().collect(),
-            Pick::Oldest => found.first().copied().into_iter().collect(),
+            Pick::Newest => near.next_back().into_iter().collect(),
+            Pick::First => first.into_iter().collect(),
+            Pick::Oldest => near.next().into_iter().collect(),
         }
     }
 

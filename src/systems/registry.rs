@@ -253,6 +253,9 @@ pub struct CommandSpec {
     pub name: &'static str,
     /// What it does, and its arguments.
     pub meaning: &'static str,
+    /// Whether it goes to all of a role, and so only to those among its fault's target. Others find
+    /// their servants themselves.
+    pub aimed: bool,
     /// Arguments with which a search gives it at any moment, `{}` for each process of this role:
     /// what a design has to bear. None: nothing.
     pub tried: (&'static str, &'static [&'static str]),

@@ -197,6 +197,32 @@ fn a_minority_is_one_of_each_quorum() {
     }
 }
 
+/// The second cluster's NameNode is active too, and under some seeds became so later.
+#[test]
+fn of_two_clusters_the_first_is_struck() {
+    let kill = |target| format!(r#"fault=[{{kind="kill",target="{target}",at="0s",for="1s"}}]"#);
+    for (target, among) in
+        [("active-namenode", ["nn1", "nn2"]), ("active-namenode@site:remote", ["nn3", "nn4"])]
+    {
+        let fault = kill(target);
+        let sets = [&fault, "run.warm_up=10s", "run.jitter=0s", "run.horizon=1s", "workload=[]"];
+        let case = Case::load("../architectures/sites/warm-standby", &sets).expect("a scenario");
+        for seed in 0..8 {
+            let struck = case.run(seed).faults[0].target.clone();
+            assert!(among.contains(&&*struck), "{target} under seed {seed}: {struck}");
+        }
+    }
+}
+
+/// Its heartbeats alone are more events than a small design is given.
+#[test]
+fn a_design_of_data_centres_can_be_watched_to_its_horizon() {
+    let design = Design::of("../architectures/sites/warm-standby");
+    let calm = design.with(&["run.warm_up=1m".to_string(), "workload=[]".to_string()]);
+    let warm = Session::warm(calm, design.registry.clone(), 0).expect("a committed scenario");
+    assert!(warm.lasts(SimDuration::from_secs(1_500)));
+}
+
 #[test]
 fn what_is_drawn_can_be_written_and_read() {
     let design = Design::of("hdfs-ha");

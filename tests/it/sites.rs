@@ -5,7 +5,7 @@
 //! Modelled on: renewal theory: a run that begins each `P` and takes `c` loses what came in a span
 //! that is uniform between `c` and `c + P`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -17,6 +17,7 @@ use hadr::scenario::{Document, Loaded, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
 use crate::cases::Disk;
+use crate::runs::Case;
 
 /// A second site to which a rule moves the users, and the loss of the first.
 fn site_loss(case: &str, sets: &[&str]) -> (Arc<Scenario>, Arc<Registry>) {
@@ -174,6 +175,69 @@ fn a_loss_is_predicted_record_by_record() {
             }
         }
     }
+}
+
+/// The same for a namespace that another city has fetched: its image alone, or with the edits.
+#[test]
+fn what_follows_the_last_image_elsewhere_is_lost_and_nothing_else() {
+    for (case, faults, period) in
+        [("fsimage-backup-restore", 2, 600), ("edits-offsite-restore", 1, 120)]
+    {
+        for nth in 0..10 {
+            let after = 840 + nth * period / 10;
+            let mut sets = Vec::from_iter((0..faults).map(|at| format!("fault.{at}.at={after}s")));
+            sets.extend(["workload.0.rate=1/s", "fault.0.for=1m"].map(str::to_string));
+            let sets: Vec<&str> = sets.iter().map(String::as_str).collect();
+            let case = Case::load(case, &sets).expect("a committed scenario");
+            let history = case.open(3, Watch { history: true, ..Watch::default() });
+            let (mut logged, mut heard) = (BTreeMap::new(), BTreeMap::new());
+            let (mut shipped, mut restored, mut lost) = (BTreeSet::new(), None, 0);
+            for entry in history.finish_watched().history {
+                match Fact::read(&entry.note) {
+                    Some(Fact::Acknowledged { position, .. }) if restored.is_none() => {
+                        logged.insert(position, entry.at);
+                    }
+                    Some(Fact::CopyShipped { position, .. }) => {
+                        shipped.insert(position);
+                    }
+                    Some(Fact::CopyPromoted { position, .. }) => {
+                        assert_eq!(shipped.last().map(|last| position <= *last), Some(true));
+                        let (_, copy) = logged.range(..=position).next_back().expect("an edit");
+                        restored = Some((*copy, entry.at));
+                    }
+                    Some(Fact::Ended { op, outcome: hadr::history::Outcome::Served, .. }) => {
+                        heard.insert(op, entry.at);
+                    }
+                    Some(Fact::Audited { op, present, .. }) => {
+                        let ((copy, back), at) = (restored.expect("it was restored"), heard[&op]);
+                        let is_between = copy < at && at < back;
+                        let is_edge = is_between && at < copy + SimDuration::from_millis(50);
+                        assert!(is_edge || present != is_between, "{op:?} of {at}, copy of {copy}");
+                        lost += u32::from(!present);
+                    }
+                    Some(_) | None => {}
+                }
+            }
+            assert!(0 < lost, "after {after} s");
+        }
+    }
+}
+
+/// A job for each direction: the command is aimed at one of them.
+#[test]
+fn a_command_for_all_of_a_role_reaches_only_its_target() {
+    let copies = |target: &str| {
+        let fault =
+            format!("fault=[{{kind='admin',command='distcp-run',target='{target}',at='1s'}}]");
+        let sets = [&*fault, "config.hdfs.hadr.distcp.interval=0", "run.warm_up=1m"];
+        let sets = [&sets[..], &["run.stability=3m", "run.horizon=4m"]].concat();
+        let case = Case::load("sites/active-active/base", &sets).expect("a committed scenario");
+        let lines = case.open(0, Watch { story: true, ..Watch::default() }).finish().timeline;
+        let copied = lines.into_iter().filter(|line| line.what.starts_with("the copy is as"));
+        copied.map(|line| line.who).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>()
+    };
+    assert_eq!(copies("distcp"), ["distcp1", "distcp2"]);
+    assert_eq!(copies("distcp2"), ["distcp2"]);
 }
 
 /// One before several clusters has the group of their nameservice; any other name is a mistake.

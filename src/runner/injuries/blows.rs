@@ -10,6 +10,7 @@ use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
 use crate::faults::{Backup, Kind, Unstruck};
 use crate::runner::targets::{Struck, Targets};
+use crate::systems::{Placed, Population};
 
 /// A host boots in so long (an assumption: firmware and kernel of a server).
 pub(super) const BOOT: SimDuration = SimDuration::from_secs(60);
@@ -143,7 +144,11 @@ impl Injuries {
             }
             Kind::Admin { command, arguments } => {
                 let spec = targets.registry.commands().find(|spec| spec.name == command);
-                let given = spec.map(|spec| (spec.give)(world, targets.population, &arguments));
+                let given = spec.map(|spec| {
+                    let hears = |one: &&Placed| !spec.aimed || processes.contains(&one.process);
+                    let hearers = targets.population.all().iter().filter(hears).cloned();
+                    (spec.give)(world, &Population::new(hearers.collect()), &arguments)
+                });
                 return match given {
                     Some(Ok(true)) => Ok(()),
                     Some(Ok(false)) => Err(Unstruck::NoServant),

@@ -153,18 +153,21 @@ pub const COMMANDS: [CommandSpec; 5] = [
     CommandSpec {
         name: "hdfs-dfs-setrep",
         meaning: "COPIES; so many are all files with data to have that clients have written so far",
+        aimed: false,
         tried: (DATANODE, &["1", "2"]),
         give: setrep,
     },
     CommandSpec {
         name: "hdfs-delete-written",
         meaning: "a job's mistake: all files with data that clients have written are deleted",
+        aimed: true,
         tried: (CLIENT, &[]),
         give: |world, population, _| Ok(tell(world, population, ClientCommand::DeleteWritten)),
     },
     CommandSpec {
         name: "hdfs-dfs-rm-written",
         meaning: "somebody removes them by hand: they go to the trash, if there is one",
+        aimed: true,
         tried: (CLIENT, &[]),
         give: |world, population, _| Ok(tell(world, population, ClientCommand::RemoveWritten)),
     },
@@ -172,6 +175,7 @@ pub const COMMANDS: [CommandSpec; 5] = [
         name: "hdfs-restore-written",
         meaning: "what is missing of them is taken out of the trash, or else of the newest \
                   snapshot that has it",
+        aimed: true,
         tried: (CLIENT, &[]),
         give: |world, population, _| Ok(tell(world, population, ClientCommand::Restore)),
     },
@@ -179,6 +183,7 @@ pub const COMMANDS: [CommandSpec; 5] = [
         name: "distcp-run",
         meaning: "each job compares everything, both ways if there is one for each, and copies \
                   what its target lacks",
+        aimed: true,
         tried: (DISTCP, &[]),
         give: |world, population, _| {
             // Where nobody has a copy nothing can be done, and that is done.

@@ -106,6 +106,7 @@ pub const COMMANDS: [CommandSpec; 3] = [
         name: "haadmin-failover",
         meaning: "[-forcefence] [-forceactive] [FROM TO]; without names, from whoever is active \
                   to the first standby",
+        aimed: false,
         tried: ("namenode", &[""]),
         give: failover,
     },
@@ -113,12 +114,14 @@ pub const COMMANDS: [CommandSpec; 3] = [
         name: "haadmin-transition-to-active",
         meaning: "[-forceactive] [-forcemanual] [NAMENODE]; without a name, the first standby if \
                   none is active",
+        aimed: false,
         tried: ("namenode", &["-forcemanual {}"]),
         give: transition_to_active,
     },
     CommandSpec {
         name: "haadmin-transition-to-standby",
         meaning: "[-forcemanual] NAMENODE",
+        aimed: false,
         tried: ("namenode", &["-forcemanual {}"]),
         give: transition_to_standby,
     },

@@ -39,6 +39,7 @@ pub const TABLE_CLIENT: ClientSpec = ClientSpec { stop_load, audit, audit_ended:
 pub(super) const WATCH: CommandSpec = CommandSpec {
     name: "hms-watch-written",
     meaning: "who makes tables looks for the oldest; if it is gone, that is an outage from now on",
+    aimed: true,
     tried: (CLIENT, &[]),
     give: |world, population, _| {
         for client in population.of_role(CLIENT) {

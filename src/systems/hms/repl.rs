@@ -53,6 +53,7 @@ pub(super) const FAILED: NoteSpec = NoteSpec {
 pub(super) const BEGIN_ANEW: CommandSpec = CommandSpec {
     name: "hive-repl-bootstrap",
     meaning: "Hive's replication forgets how far it was, and its next round copies every table",
+    aimed: true,
     tried: (ROLE, &[]),
     give: |world, population, _| {
         let given = population.of_role(ROLE).map(|job| world.command::<Admin>(job.process, ()));

@@ -173,6 +173,7 @@ pub const CANCELLED: NoteSpec = NoteSpec {
 const INVALIDATE: CommandSpec = CommandSpec {
     name: "invalidate-metadata",
     meaning: "IMPALAD: has the catalogd forget all tables, by way of this daemon",
+    aimed: false,
     tried: (IMPALAD, &[]),
     give: |world, population, arguments| {
         let [name] = arguments else { return Err("expected an impalad".to_string()) };

@@ -15,6 +15,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     CommandSpec {
         name: "database-promote",
         meaning: "DATABASE: applies what it has received, and accepts writes from then on",
+        aimed: false,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
             command(world, population, arguments, DatabaseCommand::Promote)
@@ -23,6 +24,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     CommandSpec {
         name: "database-demote",
         meaning: "DATABASE SUCCESSOR: takes no more writes, and copies the other one from then on",
+        aimed: false,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
             let [name, successor] = arguments else {
@@ -36,6 +38,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     CommandSpec {
         name: "database-force-members",
         meaning: "DATABASE: goes on as a replication group of one, whatever the others do",
+        aimed: false,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
             command(world, population, arguments, DatabaseCommand::ForceMembers)
@@ -44,6 +47,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     CommandSpec {
         name: "database-damage",
         meaning: "an application's mistake: a table loses all its rows, at the replicas too",
+        aimed: true,
         tried: (DATABASE, &[]),
         give: |world, population, _| Ok(command_all(world, population, DatabaseCommand::Damage)),
     },
@@ -51,6 +55,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
         name: "database-restore",
         meaning: "SPAN: the next start of each server takes so long, and gives it back as it was \
                   before a table was lost by mistake",
+        aimed: true,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
             let [span] = arguments else { return Err("expected a span".to_string()) };
@@ -63,6 +68,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
         meaning: "DATABASE: stops it, and brings it back from its backup host as it was before a \
                   table was lost by mistake, or else as far as the log was archived; servers \
                   beside it copy it then",
+        aimed: false,
         tried: (DATABASE, &[]),
         give: recover,
     },

@@ -179,6 +179,7 @@ impl Interface for SitesAdmin {
 const RETURN: CommandSpec = CommandSpec {
     name: "sites-return",
     meaning: "copies to the first site what was written since it was left, and leads users back",
+    aimed: true,
     tried: (ROLE, &[]),
     give: |world, population, _| {
         let all: Vec<_> = population.of_role(ROLE).map(|one| one.process).collect();

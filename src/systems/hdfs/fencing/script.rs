@@ -26,6 +26,7 @@ pub const CHANGE: CommandSpec = CommandSpec {
     name: "fencing-scripts",
     meaning: "success|failure|hang [CONTROLLER...]: how every fencing script ends from now on that \
               these run, or all; one that succeeds has done nothing",
+    aimed: false,
     tried: ("", &[]),
     give: change,
 };

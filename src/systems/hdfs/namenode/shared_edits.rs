@@ -26,6 +26,7 @@ pub const INITIALIZE_SHARED_EDITS: CommandSpec = CommandSpec {
     name: "namenode-initialize-shared-edits",
     meaning: "[NAMENODE]: ends it, formats all its JournalNodes, fills them with its own edits, \
               starts it; without a name, the one of the first nameservice with the newest edits",
+    aimed: false,
     tried: ("", &[]),
     give,
 };
