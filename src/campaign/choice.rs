@@ -353,8 +353,7 @@ fn keeps(comparison: &Comparison, cell: &Cell, records: &[Record], baseline: Opt
 
 /// For good: it is not back, or writes are gone.
 fn is_harmed(one: &ServiceRecord) -> bool {
-    let age = one.measure.loss.and_then(|loss| loss.rpo);
-    one.measure.rto.censored() || age.is_some_and(|age| !age.is_zero())
+    one.measure.rto.censored() || one.measure.loss.is_some_and(|loss| 0 < loss.lost_ops)
 }
 
 /// What a design's year leaves out: disasters with a rate that did not strike it, and those without
@@ -443,6 +442,11 @@ mod tests {
             let is_rated = cell.disaster == "jn-majority-loss";
             cell.every = is_rated.then_some(SimDuration::from_secs(31_557_600));
             cell.asked.objectives.retain(|_| cell.architecture != "qjm-stock");
+        }
+        // A loss is one, whether it has an age or not.
+        let services = comparison.records.iter_mut().flatten().flat_map(|run| &mut run.services);
+        for loss in services.filter_map(|one| one.measure.loss.as_mut()) {
+            loss.rpo = loss.rpo.map(|_| SimDuration::ZERO);
         }
         let of = |design| not_weighed(&comparison, design);
         let loses = vec!["nn-host-power-loss".to_owned()];

@@ -53,6 +53,8 @@ pub struct Split {
     pub disaster: String,
     /// What two hold at once.
     pub resource: String,
+    /// Other disasters under which it has one, and which have no rate: they are in no count.
+    pub unrated: Vec<String>,
 }
 
 impl Year {
@@ -180,17 +182,24 @@ pub fn split_brains(comparison: &Comparison, architecture: &str) -> (u64, Option
         let (cell, records) = of;
         let torn: Vec<String> = records.iter().filter_map(acted).collect();
         let share = float(torn.len() as u64) / float(telling(records).count().max(1) as u64);
-        let split = Split { disaster: cell.disaster.clone(), resource: torn.first()?.clone() };
-        Some((share * cell.every.map_or(0.0, a_year), split))
+        Some((share * cell.every.map_or(0.0, a_year), cell, torn.first()?.clone()))
     });
-    let rates: Vec<(f64, Split)> = rates.collect();
-    let times = span(1e6 * rates.iter().map(|(rate, _)| rate).sum::<f64>()).as_nanos();
-    (times, rates.into_iter().max_by(|one, other| one.0.total_cmp(&other.0)).map(|most| most.1))
+    let rates: Vec<_> = rates.collect();
+    let times = span(1e6 * rates.iter().map(|(rate, ..)| rate).sum::<f64>()).as_nanos();
+    let most = rates.iter().max_by(|one, other| one.0.total_cmp(&other.0));
+    let split = most.map(|(_, most, resource)| {
+        let cells = rates.iter().map(|(_, cell, _)| cell);
+        let unrated = cells.filter(|cell| cell.every.is_none() && cell.disaster != most.disaster);
+        let unrated = unrated.map(|cell| cell.disaster.clone()).collect();
+        Split { disaster: most.disaster.clone(), resource: resource.clone(), unrated }
+    });
+    (times, split)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::campaign::compare::Cell;
     use crate::campaign::sample;
 
     #[test]
@@ -203,6 +212,21 @@ mod tests {
         let records = comparison.records.iter_mut().flatten();
         records.flat_map(|record| &mut record.faults).for_each(|fault| fault.at = None);
         assert_eq!(years(&comparison), []);
+    }
+
+    #[test]
+    fn a_split_brain_without_a_rate_is_named_beside_one_that_has_one() {
+        let mut comparison = sample::comparison(2);
+        let (_, split) = split_brains(&comparison, "nfs-unfenced");
+        let Split { disaster, unrated, .. } = split.expect("two NameNodes write");
+        let cells = &mut comparison.plan.cells;
+        let is_it = |cell: &&Cell| cell.architecture == "nfs-unfenced" && cell.disaster == disaster;
+        let at = cells.iter().position(|cell| is_it(&cell)).expect("its cell");
+        cells.push(Cell { disaster: "return".into(), every: None, ..cells[at].clone() });
+        cells[at].every = Some(YEAR);
+        comparison.records.push(comparison.records[at].clone());
+        let (_, split) = split_brains(&comparison, "nfs-unfenced");
+        assert_eq!(split.expect("still").unrated, [unrated, vec!["return".to_string()]].concat());
     }
 
     #[test]

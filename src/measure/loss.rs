@@ -40,6 +40,13 @@ pub struct Loss {
     pub halves: u64,
 }
 
+impl Loss {
+    /// Writes are gone, and the RPO does not show it: all are from after the last onset.
+    pub fn is_ageless(self) -> bool {
+        0 < self.lost_ops && self.rpo == Some(SimDuration::ZERO)
+    }
+}
+
 #[derive(Clone, Copy, Debug)]
 struct Write {
     op: OpId,

@@ -176,9 +176,13 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
     }
     let split = decision.choices.iter().filter_map(|one| Some((one, one.split.as_ref()?)));
     let split: Vec<_> = split.collect();
-    for (Choice { architecture, .. }, Split { disaster, resource }) in &split {
+    for (Choice { architecture, .. }, Split { disaster, resource, unrated }) in &split {
         let why = format!("never advised, for a split brain of {resource} under {disaster}");
         page.push_str(&format!("  {}\n", paint.with(Ink::Bad, &format!("{architecture}: {why}"))));
+        if !unrated.is_empty() {
+            let also = format!("and, in no count for want of a rate, under {}", unrated.join(", "));
+            page.push_str(&format!("    {}\n", paint.with(Ink::Bad, &also)));
+        }
     }
     if !decision.advice.is_empty() {
         let (runs, share) = (plural(decision.runs, "run"), percent("", decision.unseen()));

@@ -93,7 +93,8 @@ fn decision(decision: &Decision) -> Value {
             "lost_at_least": choice.lost_at_least,
             "split_brains_in_a_million_years": choice.split_brains,
             "split_brain_mostly": choice.split.as_ref().map(|split| {
-                json!({ "disaster": split.disaster, "resource": split.resource })
+                json!({ "disaster": split.disaster, "resource": split.resource,
+                        "unrated": split.unrated })
             }),
             "data_centres": bill.data_centres,
             "witnesses": bill.witnesses,

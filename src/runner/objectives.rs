@@ -133,6 +133,11 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
     let unaudited = |one: &ServiceRecord| {
         is_about(objective, one) && one.measure.loss.is_some_and(|loss| 0 < loss.unaudited)
     };
+    let is_cut_short = |one: &ServiceRecord| is_lower_bound(objective, first, one);
+    let is_ageless = |one: &ServiceRecord| {
+        let is_so = one.measure.loss.is_some_and(Loss::is_ageless);
+        measure == Measure::Rpo && is_about(objective, one) && is_so
+    };
     match bound.holds(value) {
         _ if of == Of::Design && !is_sure => Held::Unseen("too few runs"),
         false => Held::No { value, at: record.ended_at },
@@ -142,8 +147,13 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
         true if of == Of::Design && records.iter().any(Record::went_unharmed) => {
             Held::Unseen("in some runs no fault struck, or too early or late")
         }
-        true if bound.high.is_some() && may_be_more(objective, first, &runs, of) => {
+        true if may_be_more(objective, is_cut_short, &runs, of) => {
             Held::Unseen("in a longer run it would be more")
+        }
+        true if of == Of::Design
+            && may_be_more(objective, |one| is_cut_short(one) || is_ageless(one), &runs, of) =>
+        {
+            Held::Unseen("writes from after the fault are lost, and have no age; see lost_acked")
         }
         true => Held::Yes,
     }
@@ -153,15 +163,17 @@ fn is_about(objective: &Objective, service: &ServiceRecord) -> bool {
     objective.service.as_ref().is_none_or(|name| *name == service.name)
 }
 
-/// Whether the bound might be missed if the runs whose values are lower bounds had gone on.
+/// Whether an upper bound might be missed for the runs whose values say too little.
 fn may_be_more(
     objective: &Objective,
-    first: &str,
+    says_too_little: impl Fn(&ServiceRecord) -> bool,
     runs: &[(Option<u64>, &Record)],
     of: Of,
 ) -> bool {
-    let is_whole =
-        |run: &Record| !run.services.iter().any(|one| is_lower_bound(objective, first, one));
+    if objective.bound.high.is_none() {
+        return false;
+    }
+    let is_whole = |run: &Record| !run.services.iter().any(&says_too_little);
     let Statistic::Quantile(thousandths) = objective.statistic else {
         return !runs.iter().all(|(_, run)| is_whole(run));
     };
@@ -381,6 +393,24 @@ mod tests {
         assert_eq!(under(Measure::Rpo, &run), (0, 0));
         run.services[1].measure.loss.as_mut().expect("it writes").rpo_at_least = true;
         assert_eq!(under(Measure::Rpo, &run), (0, 1));
+    }
+
+    #[test]
+    fn a_loss_without_an_age_keeps_no_bound_on_the_rpo() {
+        let losing = |lost_ops| {
+            let mut run = sample::record();
+            let loss = run.services[1].measure.loss.as_mut().expect("it writes");
+            (loss.lost_ops, loss.rpo) = (lost_ops, Some(SimDuration::ZERO));
+            run
+        };
+        let none = |statistic, runs: &[Record]| judge(objective(Measure::Rpo, statistic, 0), runs);
+        assert_eq!([0, 44].map(|lost| none(Statistic::Each, &[losing(lost)])), [(0, 0), (0, 1)]);
+        let median = |count: usize| {
+            let mut runs = vec![losing(44); count];
+            runs.resize(100, losing(0));
+            none(Statistic::Quantile(500), &runs)
+        };
+        assert_eq!([10, 60].map(median), [(0, 0), (0, 1)]);
     }
 
     #[test]

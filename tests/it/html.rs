@@ -159,6 +159,29 @@ fn the_choice_is_that_of(summary: &Value, seen: &Value) {
     assert!(shown.contains(&available), "{available}: {seen}");
 }
 
+/// No window is so narrow: the page stands in a frame, which also says whether it is dark.
+#[test]
+fn it_fits_a_phone_by_day_and_by_night() {
+    const TELLS: &str = "<script>const root = document.documentElement;
+        const ink = getComputedStyle(document.body).color.match(/\\d+/g).map(Number);
+        parent.postMessage([root.scrollWidth <= innerWidth, innerWidth, 128 < ink[1]], '*');
+        </script>";
+    let folder = Folder::new();
+    folder.file("report.html", &(compared(&folder, &[]) + TELLS));
+    let Some(browser) = browser() else {
+        eprintln!("skipped: no chromium or chrome on PATH, so nobody opened the page");
+        return;
+    };
+    for (scheme, seen) in [("light", "true,390,false"), ("dark", "true,390,true")] {
+        let frame = format!(
+            "<pre id=seen></pre><script>onmessage = told => seen.textContent = told.data</script>\
+             <iframe src=report.html width=390 height=800 style='color-scheme: {scheme}'></iframe>"
+        );
+        let shown = opened(&browser, &frame, &folder.path(""));
+        assert_eq!(between(&shown, "<pre id=\"seen\">", "</pre>"), seen, "{scheme}");
+    }
+}
+
 #[test]
 fn it_opens_in_chinese_and_on_paper() {
     let folder = Folder::new();

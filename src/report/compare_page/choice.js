@@ -55,9 +55,10 @@ function advice() {
   const names = unique(decision.advice.map(one => one.architecture));
   const cheapest = decision.advice.some(one => one.why === 'cheapest');
   const example = `--set 'objectives=["hdfs-write.rto_p95 < 10m"]'`;
-  const unsound = ({ architecture, split_brain_mostly: { disaster, resource } }) => {
+  const unsound = ({ architecture, split_brain_mostly: { disaster, resource, unrated } }) => {
     const words = { design: called(architecture), resource, disaster: named('disaster.', disaster) };
-    return make('p', say('never-advised', words), 'bad');
+    const also = listed('split-unrated', 'disaster.', unrated, 'bad');
+    return [make('p', say('never-advised', words), 'bad'), also];
   };
   const narrow = ({ architecture, line_carries_percent: percent }) =>
     make('p', say('line-too-narrow', { design: called(architecture), percent }), 'bad');
@@ -67,7 +68,7 @@ function advice() {
     listed('unshared', 'service.', decision.unshared, 'doubt'),
     listed('unstruck', 'design.', decision.unstruck, 'doubt'),
     ...decision.choices.filter(one => one.line_carries_percent !== null).map(narrow),
-    ...decision.choices.filter(one => one.split_brain_mostly).map(unsound),
+    ...decision.choices.filter(one => one.split_brain_mostly).flatMap(unsound),
     names.length
       ? make('p', say('split-unseen', { share: percent(decision.split_brain_unseen_at_most) }), 'doubt')
       : null,
