@@ -78,6 +78,8 @@ pub struct CellSummary {
     pub services: Vec<ServiceSummary>,
     /// In order of name.
     pub split_brain: Vec<ResourceSummary>,
+    /// Failovers in a run: the fewest, the median, the most. `None`: there is no run.
+    pub failovers: Option<[usize; 3]>,
     /// Runs that passed.
     pub passed: u64,
     /// Runs in which a property or an objective was violated.
@@ -234,6 +236,7 @@ pub fn summarize(comparison: &Comparison) -> Summary {
             not_applicable: cell.scenario.as_ref().err().cloned(),
             services: services(records).map(|name| service(records, name)).collect(),
             split_brain: resources(records),
+            failovers: failovers(records),
             broken: broken(records),
             unharmed: records.iter().filter(|record| record.went_unharmed()).count() as u64,
             passed: count(|verdict| matches!(verdict, Verdict::Passed)),
@@ -248,6 +251,21 @@ pub fn summarize(comparison: &Comparison) -> Summary {
         years: years(comparison),
         decision: None,
         paired: paired(comparison),
+    }
+}
+
+fn failovers(records: &[Record]) -> Option<[usize; 3]> {
+    let mut counts: Vec<usize> = telling(records).map(|record| record.failovers.len()).collect();
+    counts.sort_unstable();
+    let last = counts.len().checked_sub(1)?;
+    Some([0, last / 2, last].map(|at| counts[at]))
+}
+
+impl Summary {
+    /// Whether its cells differ in how often roles change hands.
+    pub fn failovers_differ(&self) -> bool {
+        let counts = self.cells.iter().filter_map(|cell| cell.failovers);
+        1 < BTreeSet::from_iter(counts).len()
     }
 }
 

@@ -147,12 +147,8 @@ impl<'a> Design<'a> {
 
     /// What is set for all, and for each role or process that has words of its own for that key.
     pub(super) fn for_everybody(&self, set: &str) -> Vec<String> {
-        let of_key = set.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
-        let of_key = of_key.and_then(|(_section, rest)| rest.split_once('='));
-        let own = self.scenario.settings.overrides.iter().filter_map(|(name, written)| {
-            let (key, value) = of_key.filter(|(key, _)| written.keys.contains_key(*key))?;
-            Some(format!("override.{name}.{key}={value}"))
-        });
+        let value = set.split_once('=').map_or("", |(_, value)| value);
+        let own = self.scenario.settings.overruling(set).map(|path| format!("{path}={value}"));
         [set.to_string()].into_iter().chain(own).collect()
     }
 

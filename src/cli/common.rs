@@ -17,7 +17,7 @@ use crate::engine::config::{Unit, parse_span};
 use crate::engine::time::SimDuration;
 use crate::oracle::Verdict;
 use crate::report::paint::Paint;
-use crate::scenario::source::read_text;
+use crate::scenario::source::{of_file, read_text};
 use crate::scenario::{Document, Scenario, Vocabulary, load};
 
 /// When to colour.
@@ -140,17 +140,28 @@ pub(super) fn read(path: &str, sets: &SetArgs, words: &Vocabulary) -> Result<Doc
     Ok(loaded.map_err(|complaint| Failure::BadInput(complaint.to_string()))?.document)
 }
 
-/// Lists once each key of some designs that no model reads. What else is wrong with them, their
-/// reader says.
-pub(super) fn tell_unused(designs: &[(&str, &SetArgs)], words: &Vocabulary) {
+/// Lists once each key of some designs that does not count as its user may think: no model reads
+/// it, an override wins, or it is the design's own beside their configuration. What is wrong with
+/// the designs, their reader says.
+pub(super) fn tell_of_keys(designs: &[(&str, &SetArgs)], words: &Vocabulary) {
     let mut told = BTreeSet::new();
     for (path, set) in designs {
         let sets = Vec::from_iter(set.sets.iter().filter(|set| !is_of_disaster(set)).cloned());
-        let unused = load(path, &sets, &Disk, words).map(|loaded| loaded.unused);
-        for unused in unused.unwrap_or_default().into_iter().filter(|one| told.insert(one.clone()))
-        {
-            complain(&format!("unused: {unused}"));
+        let Ok(loaded) = load(path, &sets, &Disk, words) else { continue };
+        let mut lines = Vec::from_iter(loaded.unused.iter().map(|key| format!("unused: {key}")));
+        if let Document::Scenario(scenario) = &loaded.document {
+            let paths = sets.iter().flat_map(|set| scenario.settings.overruling(set));
+            let paths = paths.filter(|path| !sets.iter().any(|set| set.starts_with(path)));
+            lines.extend(paths.map(|path| format!("stays as it is, unless you name it: {path}")));
         }
+        let is_laid_over = sets.iter().any(|set| of_file(set).is_some());
+        if let Some(Ok(design)) = is_laid_over.then(|| load(path, &[], &Disk, words)) {
+            let kept = loaded.kept_from(&design).into_iter();
+            lines.extend(
+                kept.map(|(key, value)| format!("the design's, not yours: {key} = {value}")),
+            );
+        }
+        lines.iter().filter(|line| told.insert((*line).clone())).for_each(|line| complain(line));
     }
 }
 

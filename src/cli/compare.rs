@@ -16,7 +16,7 @@ use super::campaign::{Manner, RUNS_MAX, replicate, serves_when_calm};
 use super::ci::CiArgs;
 use super::common::{
     Format, OutputArgs, SetArgs, complain, has_faults, quoted, read, read_assumed, read_half,
-    read_scenario, tell_unused, write_files,
+    read_scenario, tell_of_keys, write_files,
 };
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs, input};
@@ -374,7 +374,10 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     let grid = args.grid(&registry)?;
     let words = Vocabulary::of(&registry);
     if !args.output.style.quiet {
-        tell_unused(&Vec::from_iter(grid.designs.iter().map(|one| (&*one.file, &one.set))), &words);
+        tell_of_keys(
+            &Vec::from_iter(grid.designs.iter().map(|one| (&*one.file, &one.set))),
+            &words,
+        );
     }
     if grid.scenarios.iter().all(Option::is_none) {
         let why = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::Outcome;
-use super::common::{Format, OutputArgs, tell_unused, write_together};
+use super::common::{Format, OutputArgs, tell_of_keys, write_together};
 use super::which::WhichRun;
 use crate::engine::note::Stamped;
 use crate::history::Fact;
@@ -48,7 +48,7 @@ pub(super) struct RunArgs {
 
 pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     if !args.output.style.quiet {
-        tell_unused(&[(&args.which.scenario, &args.which.set)], &Vocabulary::of(&registry));
+        tell_of_keys(&[(&args.which.scenario, &args.which.set)], &Vocabulary::of(&registry));
     }
     let watch = Watch {
         story: true,

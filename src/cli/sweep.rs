@@ -12,7 +12,7 @@ use clap::Args;
 
 use super::campaign::{Manner, RUNS_MAX, replicate, was_stopped};
 use super::common::{
-    OutputStyle, SetArgs, complain, is_of_disaster, quoted, read, tell_unused, write_files,
+    OutputStyle, SetArgs, complain, is_of_disaster, quoted, read, tell_of_keys, write_files,
 };
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs, input};
@@ -272,7 +272,10 @@ fn is_disaster(file: &str, words: &Vocabulary) -> bool {
 pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
     let words = Vocabulary::of(registry);
     if !args.style.quiet {
-        tell_unused(&Vec::from_iter(args.files.iter().map(|file| (&**file, &args.set))), &words);
+        let first = |axis: &Axis| Some(format!("{}={}", axis.path, axis.values.first()?));
+        let turned = args.over.iter().filter_map(first);
+        let set = SetArgs { sets: args.set.sets.iter().cloned().chain(turned).collect() };
+        tell_of_keys(&Vec::from_iter(args.files.iter().map(|file| (&**file, &set))), &words);
     }
     if args.screen { args.rank(registry, &words) } else { args.turn(registry, &words) }
 }

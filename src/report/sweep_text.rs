@@ -50,7 +50,25 @@ pub fn table(summary: &Summary, knobs: &[&str], paint: Paint) -> String {
             page.push_str(&format!("{}\n", line.trim_end()));
         }
     }
-    page + &remarks(summary, paint)
+    page + &failovers(summary, width(&corner), paint) + &remarks(summary, paint)
+}
+
+/// Where the knobs move them: a time-out that is too short has failovers that nobody needs.
+fn failovers(summary: &Summary, corner: usize, paint: Paint) -> String {
+    if !summary.failovers_differ() {
+        return String::new();
+    }
+    let names = summary.cells.iter().map(|cell| width(&cell.architecture)).fold(corner, usize::max);
+    let mut page = format!("\n{}\n", paint.with(Ink::Strong, "failovers in a run"));
+    let heading = format!("  {:names$}  fewest  median    most", "");
+    page.push_str(&format!("{}\n", paint.with(Ink::Faint, &heading)));
+    for cell in &summary.cells {
+        if let Some([fewest, median, most]) = cell.failovers {
+            let name = &cell.architecture;
+            page.push_str(&format!("  {name:>names$}  {fewest:>6}  {median:>6}  {most:>6}\n"));
+        }
+    }
+    page
 }
 
 /// What the numbers of a point do not say: that nothing struck, what became of objectives.

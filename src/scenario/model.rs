@@ -250,6 +250,16 @@ pub struct Written {
 }
 
 impl Settings {
+    /// The paths below `override` that win over one that is set: `config.SECTION.KEY=VALUE`.
+    pub fn overruling(&self, set: &str) -> impl Iterator<Item = String> {
+        let rest = set.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
+        let key = rest.and_then(|(_section, rest)| Some(rest.split_once('=')?.0));
+        self.overrides.iter().filter_map(move |(name, written)| {
+            let key = key.filter(|key| written.keys.contains_key(*key))?;
+            Some(format!("override.{name}.{key}"))
+        })
+    }
+
     /// What one process reads: its family's words, then its role's, then its own. Not yet scoped
     /// to a nameservice: the builder knows which.
     pub fn config_of(&self, process: &Placed) -> Config {

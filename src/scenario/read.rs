@@ -4,7 +4,7 @@
 //! Never here: running anything; the disk.
 //! Modelled on: cargo's manifest reading: tree, then shape, then meaning.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::bounds::{read_bound, read_measure, read_objective};
 use super::complaint::{Complaint, Place, Sources, Wrong, shortened};
@@ -49,6 +49,20 @@ pub struct Loaded {
     pub unused: Vec<String>,
     /// What the operator wrote.
     pub said: Vec<Said>,
+}
+
+impl Loaded {
+    /// Upstream keys, with their values, that are still the `design`'s own after somebody's
+    /// configuration was laid over it. Their cluster has the stock values of these.
+    pub fn kept_from(&self, design: &Loaded) -> Vec<(&str, &str)> {
+        let Document::Scenario(scenario) = &self.document else { return Vec::new() };
+        let theirs = self.said.iter().filter(|said| !design.said.contains(said));
+        let theirs: BTreeSet<&str> = theirs.map(|said| &*said.key).collect();
+        let families = scenario.settings.families.values().map(|written| &written.keys);
+        let touched = families.filter(|keys| keys.keys().any(|key| theirs.contains(&**key)));
+        let all = touched.flatten().map(|(key, value)| (&**key, &**value));
+        all.filter(|(key, _)| !theirs.contains(key) && !key.starts_with("hadr.")).collect()
+    }
 }
 
 /// Reads a file, what it includes, and what `sets` (`path=value`) change.

@@ -210,7 +210,7 @@ fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), Wrong> {
 
 /// `config=@bank.toml`: a table and the file whose own lies over it. Values of upstream keys, which
 /// lie deeper, may begin with an `@`.
-fn of_file(set: &str) -> Option<(&str, &str)> {
+pub fn of_file(set: &str) -> Option<(&str, &str)> {
     let (path, value) = split_set(set)?;
     let file = value.strip_prefix('@')?;
     (steps(path).len() <= 2).then_some((path, file))

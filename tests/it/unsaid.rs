@@ -52,6 +52,37 @@ fn who_is_quiet_says_what_went_wrong() {
 }
 
 #[test]
+fn what_a_design_keeps_against_what_is_set_over_it_is_listed() {
+    let folder = Folder::new();
+    let (tail, roll) = ("dfs.ha.tail-edits.period", "dfs.ha.log-roll.period");
+    let tuned = format!("[config.hdfs]\n{tail} = 5\n{roll} = 9\n[override.nn1]\n{tail} = 7\n");
+    let design = folder.file("design.toml", &format!("{SMALL}{KILL}{tuned}"));
+    let mine = folder.file("mine.toml", &format!("[config.hdfs]\n{roll} = 9"));
+    let told = |more: &[&str]| outcome(&[&more[..1], &[&*design], &more[1..]].concat()).1;
+    let laid = told(&["run", "--set", &format!("config=@{mine}")]);
+    assert!(laid.contains(&format!("not yours: {tail} = 5")) && !laid.contains(roll), "{laid}");
+    let (over, out) = (format!("config.hdfs.{tail}=1,2"), folder.path("out").display().to_string());
+    let turned = told(&["sweep", "--over", &over, "--runs", "1", "--out", &out]);
+    assert!(turned.contains(&format!("unless you name it: override.nn1.{tail}")), "{turned}");
+    assert_eq!(told(&["run", "--set", &format!("config.hdfs.{roll}=8")]), "");
+}
+
+/// No stall is as long as the longer session, and each outlasts the shorter one.
+#[test]
+fn a_sweep_counts_the_failovers_that_nobody_needed() {
+    let folder = Folder::new();
+    let case = "/scenarios/cases/field/stalls-near-the-session.toml";
+    let case = format!("{}{case}", env!("CARGO_MANIFEST_DIR"));
+    let over = "config.hdfs.ha.zookeeper.session-timeout.ms=5000,20000";
+    let out = folder.path("out").display().to_string();
+    let (text, ..) = outcome(&["sweep", &case, "--over", over, "--runs", "2", "--out", &out]);
+    let (_, table) = text.split_once("failovers in a run\n").expect("they differ");
+    let rows: Vec<Vec<&str>> = table.lines().map(|row| row.split_whitespace().collect()).collect();
+    assert_eq!(rows[1..3], [["5000", "12", "12", "12"], ["20000", "0", "0", "0"]], "{text}");
+    assert!(folder.read("out/failovers.svg").contains("20000"));
+}
+
+#[test]
 fn what_would_be_dropped_or_overwritten_is_refused() {
     let folder = Folder::new();
     let (case, disaster) = (format!("{SMALL}{KILL}"), folder.file("kill.toml", KILL));

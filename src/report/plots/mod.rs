@@ -39,7 +39,7 @@ pub fn plots(summary: &Summary) -> Vec<Plot> {
 /// What is drawn of a service.
 type Draws = fn(&ServiceSummary) -> sweep::Point;
 
-/// Of a sweep: RTO and RPO of each service, with their files' stems.
+/// Of a sweep: RTO and RPO of each service, and failovers, with their files' stems.
 pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
     let mut services: Vec<&str> = Vec::new();
     for service in summary.cells.iter().flat_map(|cell| &cell.services) {
@@ -65,6 +65,10 @@ pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
             let name = file_stem(&format!("{}-{service}", measure.to_lowercase()));
             pictures.extend(svg.map(|svg| (name, svg)));
         }
+    }
+    if let ([axis], true) = (axes, summary.failovers_differ()) {
+        let counts: Vec<_> = summary.cells.iter().map(|cell| cell.failovers).collect();
+        pictures.extend(sweep::failovers(axis, &counts).map(|svg| ("failovers".to_string(), svg)));
     }
     pictures
 }

@@ -1,4 +1,4 @@
-//! Sweep: how RTO or RPO follow one knob, as a curve, or two, as a map.
+//! Sweep: how RTO, RPO or failovers follow one knob, as a curve, or two, as a map.
 //!
 //! Here: geometry.
 //! Never here: statistics.
@@ -71,29 +71,69 @@ fn told(level: &Level) -> String {
 pub(super) fn curve(title: &str, axis: &Axis, points: &[Point]) -> Option<String> {
     let (least, most) = spans(points)?;
     let scale = Scale::logarithmic(least, most, (BOTTOM, TOP + 10));
-    let count = i32::try_from(axis.values.len()).ok()?;
-    let x = |at: i32| LEFT + 30 + (RIGHT - LEFT - 60) * at / (count - 1).max(1);
     picture((WIDTH, 450), |canvas| {
-        canvas.text((16, 24), title, Lettering::new(17, DARK, Anchor::Left))?;
         let note = "median (blue) and p95 (orange) in seconds, with 95 % intervals";
         let is_open = points.iter().flatten().flatten().any(|level| level.open);
         let note = format!("{note}{}", if is_open { "; red: that or more" } else { "" });
-        canvas.text((16, 45), &note, Lettering::new(11, MIDDLE, Anchor::Left))?;
-        for (y, label) in scale.marks() {
-            canvas.line((LEFT, y), (RIGHT, y), (LIGHT, 1))?;
-            canvas.text((LEFT - 8, y), &label, Lettering::new(11, MIDDLE, Anchor::Right))?;
-        }
-        for (value, at) in axis.values.iter().zip(0..) {
-            let below = (x(at), BOTTOM + 18);
-            canvas.text(below, value, Lettering::new(11, MIDDLE, Anchor::Middle))?;
-        }
-        let name = Lettering::new(12, DARK, Anchor::Middle);
-        canvas.text(((LEFT + RIGHT) / 2, BOTTOM + 44), axis.name(), name)?;
+        frame(canvas, [title, &note], axis, scale.marks())?;
         for level in 0..2 {
-            line(canvas, (points, &x, &scale), level)?;
+            line(canvas, (points, &|at| across(axis, at), &scale), level)?;
         }
         Ok(())
     })
+}
+
+/// One knob: the fewest, the median and the most failovers of a run.
+pub(super) fn failovers(axis: &Axis, points: &[Option<[usize; 3]>]) -> Option<String> {
+    let most = points.iter().flatten().map(|[.., most]| *most).max()?;
+    let step = most.div_ceil(8).max(1);
+    let top = most.next_multiple_of(step).max(1);
+    let y = |count: usize| {
+        let thousandths = i32::try_from(1_000 * count / top).unwrap_or(1_000);
+        BOTTOM - (BOTTOM - TOP - 10) * thousandths / 1_000
+    };
+    picture((WIDTH, 450), |canvas| {
+        let marks = (0..=top).step_by(step).map(|count| (y(count), count.to_string()));
+        frame(canvas, ["Failovers in a run", "the median, the fewest and the most"], axis, marks)?;
+        let mut last = None;
+        for (point, at) in points.iter().zip(0..) {
+            let here = point.map(|counts| counts.map(|count| (across(axis, at), y(count))));
+            if let Some([fewest, median, most]) = here {
+                canvas.line(fewest, most, (COLOURS[0], 1))?;
+                canvas.line(last.unwrap_or(median), median, (COLOURS[0], 2))?;
+                canvas.dot(median, 4, COLOURS[0])?;
+            }
+            last = here.map(|[_, median, _]| median);
+        }
+        Ok(())
+    })
+}
+
+/// Where the n-th value of a knob stands.
+fn across(axis: &Axis, at: i32) -> i32 {
+    let count = i32::try_from(axis.values.len()).unwrap_or(i32::MAX);
+    LEFT + 30 + (RIGHT - LEFT - 60) * at / (count - 1).max(1)
+}
+
+/// What stands around a curve; `marks` are heights with their labels.
+fn frame(
+    canvas: &Canvas<'_>,
+    [title, note]: [&str; 2],
+    axis: &Axis,
+    marks: impl IntoIterator<Item = (i32, String)>,
+) -> Drawn {
+    canvas.text((16, 24), title, Lettering::new(17, DARK, Anchor::Left))?;
+    canvas.text((16, 45), note, Lettering::new(11, MIDDLE, Anchor::Left))?;
+    for (y, label) in marks {
+        canvas.line((LEFT, y), (RIGHT, y), (LIGHT, 1))?;
+        canvas.text((LEFT - 8, y), &label, Lettering::new(11, MIDDLE, Anchor::Right))?;
+    }
+    for (value, at) in axis.values.iter().zip(0..) {
+        let below = (across(axis, at), BOTTOM + 18);
+        canvas.text(below, value, Lettering::new(11, MIDDLE, Anchor::Middle))?;
+    }
+    let name = Lettering::new(12, DARK, Anchor::Middle);
+    canvas.text(((LEFT + RIGHT) / 2, BOTTOM + 44), axis.name(), name)
 }
 
 fn line(
