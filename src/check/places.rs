@@ -1,4 +1,4 @@
-//! Places: what one host, rack, site or domain takes along when it is lost.
+//! Places: what one host, rack, site, city or domain takes along when it is lost.
 //!
 //! Here: a single place without which nobody serves, though there are spares elsewhere.
 //! Never here: too few voters (`voters`); sets of several hosts (`cuts`).
@@ -33,6 +33,13 @@ const SITE: Rule = Rule {
     because: "of two sites one always holds half of the voters or more; only a third one can keep \
               a majority when either is lost (C04)",
 };
+const REGION: Rule = Rule {
+    id: "places/one-region",
+    severity: Severity::Warning,
+    title: "one city holds a majority",
+    because: "a cluster over several cities outlives one of them only if none has half of the \
+              voters, over however many sites they are spread there (C04)",
+};
 const DOMAIN: Rule = Rule {
     id: "places/one-domain",
     severity: Severity::Warning,
@@ -49,8 +56,8 @@ const ELECTION: Rule = Rule {
 
 pub(super) const FAMILY: Family = Family {
     name: "places",
-    about: "what one host, rack, site or domain takes along",
-    rules: &[&HOST, &RACK, &SITE, &DOMAIN, &ELECTION],
+    about: "what one host, rack, site, city or domain takes along",
+    rules: &[&HOST, &RACK, &SITE, &REGION, &DOMAIN, &ELECTION],
     find,
 };
 
@@ -64,7 +71,8 @@ struct Place<'a> {
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let services = design.nameservices();
     let found = services.iter().flat_map(|service| of_service(design, service));
-    found.chain(election(design, &services)).collect()
+    let automatic = services.iter().filter(|service| service.automatic);
+    found.chain(automatic.filter_map(|service| election(design, service, &services))).collect()
 }
 
 /// Whether somebody serves after such a loss, whoever was active.
@@ -78,8 +86,8 @@ pub(super) fn serves_without(
     elects && met(&to_write(service), lost)
 }
 
-/// Every host, rack, site and domain; of a single rack or site nothing can be said.
-fn places<'a>(design: &Design<'a>) -> [Vec<Place<'a>>; 4] {
+/// Every host, rack, site, region and domain; of a single rack, site or region nothing can be said.
+fn places<'a>(design: &Design<'a>) -> [Vec<Place<'a>>; 5] {
     let topology = &design.scenario.topology;
     let hosts_where =
         |is: &dyn Fn(usize) -> bool| (0..topology.hosts.len()).filter(|at| is(*at)).collect();
@@ -91,9 +99,15 @@ fn places<'a>(design: &Design<'a>) -> [Vec<Place<'a>>; 4] {
         let hosts = hosts_where(&|host| topology.hosts[host].rack == at);
         Place { kind: "rack", name: &rack.name, hosts }
     });
+    let site_of = |host: usize| topology.racks[topology.hosts[host].rack].site;
     let sites = topology.sites.iter().enumerate().map(|(at, site)| {
-        let hosts = hosts_where(&|host| topology.racks[topology.hosts[host].rack].site == at);
+        let hosts = hosts_where(&|host| site_of(host) == at);
         Place { kind: "site", name: &site.name, hosts }
+    });
+    let regions: BTreeSet<&str> = topology.sites.iter().map(|site| &*site.region).collect();
+    let regions = regions.into_iter().map(|name| {
+        let hosts = hosts_where(&|host| topology.sites[site_of(host)].region == name);
+        Place { kind: "region", name, hosts }
     });
     let of_several = |kind: Vec<Place<'a>>| if kind.len() < 2 { Vec::new() } else { kind };
     let domains = topology.domains.iter().map(|domain| Place {
@@ -101,15 +115,22 @@ fn places<'a>(design: &Design<'a>) -> [Vec<Place<'a>>; 4] {
         name: &domain.name,
         hosts: domain.hosts.iter().copied().collect(),
     });
-    [hosts.collect(), of_several(racks.collect()), of_several(sites.collect()), domains.collect()]
+    let [racks, sites, regions] =
+        [racks.collect(), sites.collect(), regions.collect()].map(of_several);
+    [hosts.collect(), racks, sites, regions, domains.collect()]
 }
 
 fn of_service(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Finding> {
     let ends = |lost: &BTreeSet<usize>| !serves_without(design, service, lost);
     let alone = |host: usize| ends(&BTreeSet::from([host]));
-    let [hosts, racks, mut sites, domains] = places(design);
+    let [hosts, racks, mut sites, mut regions, domains] = places(design);
+    let holds_all = |place: &Place<'_>| daemons(service).all(|one| place.hosts.contains(&one.host));
+    // Who stretches a cluster means it to outlive a place; who keeps it in one city knows.
+    regions.retain(|region| !holds_all(region));
     if design.of_role("site-failover").next().is_some() {
-        sites.clear(); // another site has a cluster of its own, and somebody leads users there
+        // Elsewhere there is a cluster of its own, and somebody leads users there.
+        sites.retain(|site| !holds_all(site));
+        regions.clear();
     }
     let mut found = Vec::new();
     // With one or two journals every loss ends the service: `voters` says so.
@@ -124,7 +145,9 @@ fn of_service(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Finding> {
     }
     // What a smaller place does is not said again of a larger one.
     let mut said: Vec<&Place<'_>> = Vec::new();
-    for (rule, places) in [(&RACK, &racks), (&SITE, &sites), (&DOMAIN, &domains)] {
+    for (rule, places) in
+        [(&RACK, &racks), (&SITE, &sites), (&REGION, &regions), (&DOMAIN, &domains)]
+    {
         for place in places.iter().filter(|place| ends(&place.hosts)) {
             let smaller = said.iter().any(|other| other.hosts.is_subset(&place.hosts));
             if !smaller && !place.hosts.iter().any(|host| alone(*host)) {
@@ -136,9 +159,18 @@ fn of_service(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Finding> {
     found
 }
 
-/// The smallest place that ends elections and nothing else.
-fn election(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Finding> {
-    let service = services.iter().find(|service| service.automatic)?;
+/// Those that a nameservice fails over with.
+fn daemons<'a>(service: &Nameservice<'a>) -> impl Iterator<Item = &'a Placed> {
+    let own = service.namenodes.iter().chain(&service.journals).copied();
+    own.chain(service.filer).chain(service.servers.iter().copied())
+}
+
+/// The smallest place that ends the elections of one of the `services`, and nothing else.
+fn election(
+    design: &Design<'_>,
+    service: &Nameservice<'_>,
+    services: &[Nameservice<'_>],
+) -> Option<Finding> {
     let elect = to_elect(design, &service.servers);
     // With one or two servers every loss ends elections: `voters` says so.
     if service.servers.len() < 3 {
@@ -195,9 +227,7 @@ fn finding(
     place: &Place<'_>,
 ) -> Finding {
     let inside = |host: usize| place.hosts.contains(&host);
-    let own = service.namenodes.iter().chain(&service.journals).copied();
-    let there = own.chain(service.filer).chain(service.servers.iter().copied());
-    let run = list(there.filter(|process| inside(process.host)));
+    let run = list(daemons(service).filter(|process| inside(process.host)));
     let (active, others): (Vec<&Placed>, Vec<&Placed>) =
         service.namenodes.iter().partition(|namenode| inside(namenode.host));
     // Without a majority of the journals it does not matter who is active.
@@ -216,6 +246,7 @@ fn finding(
     let instead = match kind {
         "host" => "so many voters on other hosts that a majority is left without this one",
         "rack" => "voters in three racks, no rack with half of them",
+        "region" => "voters in three cities, no city with half of them",
         "domain" => "voters on three feeds, chillers or switches, none with half of them",
         _ => "voters moved to a third site, until no site has half of them",
     };

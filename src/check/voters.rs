@@ -134,15 +134,16 @@ fn oracle(design: &Design<'_>, servers: &[&Placed]) -> Finding {
         .for_everybody(&zookeeper(ORACLE_SAYS_YES, "true"))
         .into_iter()
         .fold(drill, Drill::set);
-    finding.shown_by(
-        drill.advice([more(design, ZOOKEEPER, 1), vec![zookeeper(ORACLE_PATH, "")]].concat()),
-    )
+    let without = |third| [third, vec![zookeeper(ORACLE_PATH, "")]].concat();
+    finding.shown_by(Drill { advice: more(design, ZOOKEEPER, 1).map(without), ..drill })
 }
 
-/// So many more processes of a role, each on a host of its own.
-pub(super) fn more(design: &Design<'_>, role: &str, count: usize) -> Vec<String> {
+/// So many more processes of a role, each on a host of its own. `None`: the role is a list, of
+/// clusters say, which one number would replace as a whole.
+pub(super) fn more(design: &Design<'_>, role: &str, count: usize) -> Option<Vec<String>> {
     let counted = design.all_of(role).find_map(|said| said.value.parse::<usize>().ok());
-    vec![format!("topology.roles.{role}={}", counted.unwrap_or(0) + count)]
+    let is_list = design.all_of(role).any(|said| said.value.is_empty());
+    (!is_list).then(|| vec![format!("topology.roles.{role}={}", counted.unwrap_or(0) + count)])
 }
 
 fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
@@ -179,7 +180,7 @@ fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     };
     let instead = format!("{} JournalNodes, each on a host of its own", count + advice);
     let drill = Drill::new(&injury, Load::Writers(service.name), &faults, Shows::Outage);
-    let drill = drill.advice(more(design, JOURNALNODE, advice));
+    let drill = Drill { advice: more(design, JOURNALNODE, advice), ..drill };
     Some(Finding::about(rule, said).says(consequence, instead).shown_by(drill))
 }
 
@@ -237,7 +238,7 @@ fn servers(
     };
     let advice = if count == 1 { 2 } else { 1 };
     let instead = format!("{} voting servers, each on a host of its own", count + advice);
-    let drill = drill.advice(more(design, ZOOKEEPER, advice));
+    let drill = Drill { advice: more(design, ZOOKEEPER, advice), ..drill };
     Some(Finding::about(rule, said).says(consequence, instead).shown_by(drill))
 }
 
@@ -315,7 +316,7 @@ fn two_actives(design: &Design<'_>) -> Option<Drill> {
     let injury = "two controllers start, each after -formatZK, and reach different servers";
     let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::TwoActives);
     let sets = ["run.warm_up=\"0s\"".to_string(), zookeeper(STANDS_ALONE, "true")];
-    let drill = more(design, ZOOKEEPER, 2).into_iter().chain(sets).fold(drill, Drill::set);
+    let drill = more(design, ZOOKEEPER, 2)?.into_iter().chain(sets).fold(drill, Drill::set);
     Some(drill.advice(vec![zookeeper(STANDS_ALONE, "false")]))
 }
 

@@ -197,7 +197,7 @@ pub(super) fn even_group(design: &Design<'_>) -> Option<Finding> {
         let half = voters[members / 2..].iter().map(|one| fault("kill", &one.name, "10s", "never"));
         let injury = "half of the members are killed";
         let drill = Drill::new(injury, Load::Tables, &half.collect::<Vec<_>>(), Shows::Outage);
-        finding.shown_by(drill.advice(more(design, "database", 1)))
+        finding.shown_by(Drill { advice: more(design, "database", 1), ..drill })
     })
 }
 

@@ -24,6 +24,12 @@ const STACK: &str = "scenarios/cases/impala/base.toml";
 pub(super) const METASTORES: &str = "scenarios/cases/metastore/base.toml";
 pub(super) const BALANCED: &str = "scenarios/architectures/hms/hms-load-balanced.toml";
 pub(super) const PATIENT: &str = "config.hive.metastore.client.socket.timeout=1800s";
+const THREE_CITIES: &str = "scenarios/architectures/sites/three-city-five-centre.toml";
+const METRO: &str = "scenarios/architectures/sites/metro-active-active-remote-warm.toml";
+const WARM: &str = "scenarios/architectures/sites/warm-standby.toml";
+const NO_WITNESS: &str = "topology.site=[{name='main',region='home',racks=['a','c']},\
+    {name='metro',region='home',racks=['b']},{name='remote',region='away',racks=['d','e','f']},\
+    {name='users',region='users'}]";
 const NFS: &str = "scenarios/architectures/nfs-no-fencing.toml";
 const FOUR_DATABASES: &str = "<configuration>\
     <property><name>hive.metastore.uris</name><value>thrift://m:9083</value></property>\
@@ -79,6 +85,11 @@ pub(super) const CASES: &[(&str, Case)] = &[
         "places/one-site",
         Set(BASE, &["topology.site=[{name=\"x\",racks=[\"a\"]},{name=\"y\",racks=[\"b\",\"c\"]}]"]),
     ),
+    // Beside a warm cluster elsewhere, and in the second of two clusters.
+    ("places/one-site", Set(METRO, &[NO_WITNESS])),
+    ("places/zookeeper-together", Set(WARM, &["topology.roles.zookeeper.1.on=[\"rack:f\"]"])),
+    ("voters/journals-without-spare", Set(WARM, &["topology.roles.journalnode.1.count=2"])),
+    ("places/one-region", Set(THREE_CITIES, &["topology.site.4.region=home"])),
     (
         "places/one-domain",
         Set(BASE, &["topology.domain=[{name=\"feed\",holds=[\"rack:a\",\"host:jn2\"]}]"]),
