@@ -11,7 +11,7 @@ use super::pool::{Panicked, Pool};
 use super::shrink::{Case, Shrunk, Trials};
 use crate::engine::time::SimDuration;
 use crate::faults::draw::{looked_after, takes_from_all};
-use crate::faults::{Fate, Fault, Trigger, When};
+use crate::faults::{Fate, Fault, Kind, Trigger, When};
 use crate::runner::{Judged, Session};
 
 /// A warm run of the design with more set over it; `None`: that makes no scenario.
@@ -62,7 +62,10 @@ impl<'a> Workbench<'a> {
             let Some((run, judged)) = self.warm(&case.sets).zip(self.judge(case)) else {
                 return Vec::new();
             };
-            let struck = judged.fates_of(&case.plan).flat_map(|(one, _)| run.roles_struck(one));
+            // A command injures nobody, wherever it is aimed.
+            let blows = judged.fates_of(&case.plan);
+            let blows = blows.filter(|(_, fault)| !matches!(fault.kind, Kind::Admin { .. }));
+            let struck = blows.flat_map(|(injury, _)| run.roles_struck(injury));
             let mut sets = run.scenario().smaller(&struck.collect());
             if case.plan.iter().any(takes_from_all) {
                 // A minority must not become a majority, which excuses any loss.
