@@ -15,12 +15,12 @@ pub struct Oracle {
 
 impl Oracle {
     /// Of a server that starts, as one of so many voters.
-    pub const fn new(says_yes: bool, voters: usize) -> Oracle {
+    pub fn new(says_yes: bool, voters: usize) -> Oracle {
         Oracle { says_yes, voters, is_needed: true }
     }
 
     /// `updateNeedOracle`: only a leader does, when a follower comes and when a tick misses it.
-    pub const fn update_need(&mut self, has_follower: bool) {
+    pub fn update_need(&mut self, has_follower: bool) {
         self.is_needed = !has_follower && self.voters == 2;
     }
 
