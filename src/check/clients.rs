@@ -12,7 +12,8 @@ use super::finding::{Finding, Rule, Severity};
 use super::names::nameservices;
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
-use crate::scenario::import::host_and_port;
+use crate::scenario::complaint::nearest;
+use crate::scenario::import::{host_and_port, same_host};
 
 const PROVIDER: &str = "dfs.client.failover.proxy.provider";
 /// Of Hadoop's own proxy providers.
@@ -61,6 +62,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.extend(impatient(design, service));
     }
     found.extend(one_namenode(design, &services));
+    found.extend(misspelt(design));
     found
 }
 
@@ -113,14 +115,38 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
     mended(finding, &consequence, "UnknownHostException", format!("{PACKAGE}.{CONFIGURED}"))
 }
 
-fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Finding> {
+/// The default file system, and the host or nameservice in it.
+fn default_fs<'a>(design: &Design<'a>) -> Option<(&'a Said, &'a str)> {
     let said = design.first_of(&[DEFAULT_FS])?;
     let authority = said.value.strip_prefix("hdfs://")?.split('/').next().unwrap_or_default();
-    let host = host_and_port(authority).0;
+    Some((said, host_and_port(authority).0))
+}
+
+/// Nearly a nameservice, and nothing that the files know: it has no provider either.
+fn misspelt(design: &Design<'_>) -> Option<Finding> {
+    let ((said, name), ids) = (default_fs(design)?, nameservices(design));
+    let is_host = design.of_role("namenode").any(|nn| same_host(design.host(nn), said.host(name)));
+    let has_provider = design.all_of(&format!("{PROVIDER}.{name}")).next().is_some();
+    if is_host || has_provider || ids.contains(name) || name.contains('.') {
+        return None;
+    }
+    let near = nearest(name, &Vec::from_iter(ids.iter().map(String::as_str)))?;
+    Some(Finding::about(&NO_PROVIDER, Some(said)).says(
+        format!(
+            "There is no nameservice \"{name}\": unless a host has that name, every path without a \
+             nameservice before it fails with UnknownHostException: {name}."
+        ),
+        format!("{DEFAULT_FS} = hdfs://{near}"),
+    ))
+}
+
+fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Finding> {
+    let (said, host) = default_fs(design)?;
     let mut namenodes = services
         .iter()
         .flat_map(|service| service.namenodes.iter().map(move |namenode| (service, *namenode)));
-    let (service, namenode) = namenodes.find(|(_, namenode)| design.host(namenode) == host)?;
+    let (service, namenode) =
+        namenodes.find(|(_, namenode)| same_host(design.host(namenode), said.host(host)))?;
     if services.iter().any(|service| service.name == Some(host)) {
         return None;
     }

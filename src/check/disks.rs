@@ -157,7 +157,9 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         if let Some(said) = written(key) {
             return Some(about(said, who, other));
         }
-        if design.first_of(&[key]).is_some() || !lost(stock) {
+        // These two are keys of their own, and say nothing of where it lies.
+        let is_it = |said: &Said| !matches!(&said.key[key.len()..], ".restore" | ".perm");
+        if design.all_of(key).any(is_it) || !lost(stock) {
             return None;
         }
         let places = ["dfs.namenode.shared.edits.dir", "hadoop.tmp.dir", "fs.defaultFS"];
@@ -220,7 +222,8 @@ fn shared_directory(design: &Design<'_>) -> Option<Finding> {
 }
 
 fn one_replica(design: &Design<'_>) -> Option<Finding> {
-    let said = design.first_of(&["dfs.replication"]).filter(|said| said.value == "1")?;
+    const KEY: &str = "dfs.replication";
+    let said = design.all_of(KEY).find(|said| said.key == KEY && said.value == "1")?;
     let finding = Finding::about(&ONE_REPLICA, Some(said)).says(
         "Each disk that fails takes files along, however many NameNodes there are.",
         "dfs.replication = 3",

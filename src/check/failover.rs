@@ -221,8 +221,10 @@ fn strangers(design: &Design<'_>) -> Option<Finding> {
     let named = quorum.value.split('/').next().unwrap_or_default().split(',').map(str::trim);
     let named = named.map(|one| if is_run_together(one) { one } else { host_and_port(one).0 });
     let named: Vec<&str> = named.collect();
-    let strange =
-        named.iter().copied().filter(|host| !known.iter().any(|known| same_host(known, host)));
+    let strange = named
+        .iter()
+        .copied()
+        .filter(|host| !known.iter().any(|known| same_host(known, quorum.host(host))));
     let strange: Vec<&str> = strange.filter(|host| !host.is_empty()).collect();
     let count = quorum.value.split(',').count();
     // One name may stand for all of them, and a server's own line may have none.
@@ -230,7 +232,7 @@ fn strangers(design: &Design<'_>) -> Option<Finding> {
         return None;
     }
     let names = strange.join(", ");
-    let drill = round_of_the_list(design, &named, &strange);
+    let drill = round_of_the_list(design, quorum, &named, &strange);
     Some(Finding { drill, ..Finding::about(&STRANGERS, Some(quorum)) }.says(
         format!(
             "{names}: no server of zoo.cfg. A controller that loses its server may spend \
@@ -241,7 +243,12 @@ fn strangers(design: &Design<'_>) -> Option<Finding> {
 }
 
 /// The order of a list is drawn; who loses each of its servers in turn comes by every host.
-fn round_of_the_list(design: &Design<'_>, named: &[&str], strange: &[&str]) -> Option<Drill> {
+fn round_of_the_list(
+    design: &Design<'_>,
+    quorum: &Said,
+    named: &[&str],
+    strange: &[&str],
+) -> Option<Drill> {
     const LIST: &str = "hadr.zkfc.servers";
     /// Any process that is no server, on a host of its own.
     const STRANGER: &str = "zkowner1";
@@ -249,7 +256,8 @@ fn round_of_the_list(design: &Design<'_>, named: &[&str], strange: &[&str]) -> O
     let service = services.iter().find(|service| works(design, service))?;
     let controller = design.of_role("zkfc").find(|one| one.group.as_deref() == service.name)?;
     let process = |host: &&str| {
-        let server = service.servers.iter().find(|one| same_host(design.host(one), host));
+        let server =
+            service.servers.iter().find(|one| same_host(design.host(one), quorum.host(host)));
         server.map(|one| one.name.as_str()).or(strange.contains(host).then_some(STRANGER))
     };
     let list: Vec<&str> = named.iter().map(process).collect::<Option<_>>()?;

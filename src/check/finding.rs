@@ -54,7 +54,10 @@ pub struct Finding {
 impl Finding {
     /// About something that was written.
     pub(super) fn about(rule: &'static Rule, said: Option<&Said>) -> Finding {
-        let wrote = said.map(|said| format!("{} = {}", said.name, said.value));
+        let wrote = said.map(|said| match (said.family, said.value.as_str()) {
+            (None, "") => said.name.clone(), // a role that is a list
+            (_, value) => format!("{} = {value}", said.name),
+        });
         Finding { wrote, ..Finding::missing(rule, said) }
     }
 

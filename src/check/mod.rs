@@ -31,6 +31,8 @@ pub use design::{Design, Origin};
 pub use drill::{Drill, Proof, Run, Told};
 pub use finding::{Finding, Rule, Severity};
 
+use std::collections::BTreeSet;
+
 use crate::scenario::Scenario;
 pub use crate::scenario::Spot;
 
@@ -101,12 +103,9 @@ pub fn check(design: &Design<'_>) -> Checked {
         fit(drill, design);
     }
     // Two nameservices that read the same words need to hear of them once.
-    let mut told = Vec::new();
+    let mut told = BTreeSet::new();
     findings.retain(|one| {
-        let says = (one.rule.id, one.at.clone(), one.consequence.clone(), one.instead.clone());
-        let is_new = !told.contains(&says);
-        told.extend(is_new.then_some(says));
-        is_new
+        told.insert((one.rule.id, one.at.clone(), one.consequence.clone(), one.instead.clone()))
     });
     Checked { design: design.summary(), findings, goals: cuts::goals(design) }
 }

@@ -215,7 +215,7 @@ fn two_hosts(design: &Design<'_>, http: &Said) -> Option<Finding> {
     // A name and an address may be one host's: only its resolver knows.
     let is_address = |host: &str| host.parse::<IpAddr>().is_ok();
     let unknown = is_address(one) != is_address(other) || [one, other].contains(&"0.0.0.0");
-    if unknown || same_host(one, other) {
+    if unknown || same_host(http.host(one), rpc.host(other)) {
         return None;
     }
     let own = rpc.value.rsplit_once(':').map_or(rpc.value.as_str(), |(host, _)| host);

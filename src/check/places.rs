@@ -127,7 +127,7 @@ fn of_service(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Finding> {
     let holds_all = |place: &Place<'_>| daemons(service).all(|one| place.hosts.contains(&one.host));
     // Who stretches a cluster means it to outlive a place; who keeps it in one city knows.
     regions.retain(|region| !holds_all(region));
-    if design.of_role("site-failover").next().is_some() {
+    if design.of_role("site-failover").chain(design.of_role("gslb")).next().is_some() {
         // Elsewhere there is a cluster of its own, and somebody leads users there.
         sites.retain(|site| !holds_all(site));
         regions.clear();

@@ -199,7 +199,8 @@ fn servers(
     if count == 0 || (count % 2 == 1 && 1 < count) || !(alone || service.is_some()) {
         return None;
     }
-    let observer = design.all_of("server").find(|said| said.value.contains(":observer"));
+    let observer =
+        design.all_of("server").find(|said| said.value.to_ascii_lowercase().contains(":observer"));
     let said = observer.or_else(|| design.first_of(&["ha.zookeeper.quorum", "server", ZOOKEEPER]));
     let rule = if count < 3 { &SERVERS_FEW } else { &SERVERS_EVEN };
     let lost = count - count / 2;

@@ -162,7 +162,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let content = match args.format {
         Form::Text => report::trace_text::trace(&record, &part),
         Form::Svg => report::plots::space_time::draw(&record, &part, (from, to))
-            .ok_or_else(|| Failure::BadInput("--to lies before --from".to_string()))?,
+            .ok_or_else(|| Failure::BadInput("--to must lie after --from".to_string()))?,
         Form::Perfetto => format!("{}\n", report::perfetto::trace(&record, &part, (from, to))),
         Form::Shiviz => report::shiviz::log(&part),
         Form::Edn => report::edn::history(&record, &part),

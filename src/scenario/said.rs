@@ -5,6 +5,8 @@
 //! Never here: whether it was wise (that is `check`).
 //! Modelled on: the regions of SARIF; Hadoop's `Configuration.getPropertySources`.
 
+use std::collections::BTreeMap;
+
 use super::complaint::{Place, Sources};
 use super::model::{Placed, Scenario};
 use super::settings::find;
@@ -39,6 +41,8 @@ pub struct Said {
     pub family: Option<&'static str>,
     /// As read, variables replaced.
     pub value: String,
+    /// Names in the value that a table of hosts knows, and the one name of each.
+    pub(super) aliases: BTreeMap<String, String>,
     /// Where the name stands.
     pub at: Spot,
     /// Whether it counts; else another place overrules it.
@@ -46,6 +50,11 @@ pub struct Said {
 }
 
 impl Said {
+    /// The one name of a host that its value names.
+    pub fn host<'a>(&'a self, written: &'a str) -> &'a str {
+        self.aliases.get(written).map_or(written, String::as_str)
+    }
+
     /// Whether it comes from the command line.
     pub fn is_set(&self) -> bool {
         self.at.file == SET
@@ -65,7 +74,8 @@ pub(super) fn said_in(root: &Node, sources: &Sources, words: &Vocabulary) -> Vec
     let mut said = Vec::new();
     let mut say = |name: &str, key: String, value: String, place: Place| {
         let at = sources.spot(place, name.chars().count());
-        said.push(Said { name: name.to_string(), key, family: None, value, at, counts: true });
+        let (name, aliases) = (name.to_string(), BTreeMap::new());
+        said.push(Said { name, key, family: None, value, aliases, at, counts: true });
     };
     let tables = |name: &str| root.get(name).and_then(Node::table).into_iter().flatten();
     for (section, entry) in tables("config").chain(tables("override")) {

@@ -191,6 +191,20 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
         &["2147483647 repeats"],
     ),
     // Dangers that a line hides.
+    (
+        &["!dfs.namenode.name.dir", "dfs.namenode.name.dir.restore = true"],
+        "disks/temporary-directory",
+        &["dfs.namenode.name.dir is not set"],
+    ),
+    (&["fs.defaultFS = hdfs://ms1"], "clients/no-proxy-provider", &["defaultFS = hdfs://ns1"]),
+    (&["fs.defaultFS = hdfs://web:8020", "10.0.0.1 h1 web"], "clients/one-namenode", &["nn1"]),
+    (&["fs.defaultFS = hdfs://H2.example:8020"], "clients/one-namenode", &["nn2"]),
+    (&["zoo.server.3 = z3:2888:3888:OBSERVER"], "voters/zookeeper-without-spare", &[]),
+    (
+        &["NS2", "dfs.namenode.shared.edits.dir.ns2 = qjournal://j1:8485/ns2"],
+        "voters/journals-without-spare",
+        &[],
+    ),
     (&["zoo.zookeeper.forceSync = no"], "keys/misspelt", &["instead: forceSync = no"]),
     (&["dfs.ha.fencing.methods = sshfence()"], "fencing/unreadable", &["\"sshfence()\""]),
     (
@@ -259,6 +273,23 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
 
 /// Changes that a rule has nothing to say of.
 const SPARED: &[(&[&str], &str)] = &[
+    (&["dfs.replication.interval = 1"], "disks/one-replica"),
+    (&["fs.defaultFS = hdfs://ns1:8020"], "clients/no-proxy-provider"),
+    (&["dfs.namenode.http-address.ns1.nn2 = H2:9870"], "names/one-namenode-two-hosts"),
+    (
+        &["dfs.namenode.http-address.ns1.nn2 = web:9870", "10.0.0.2 h2 web"],
+        "names/one-namenode-two-hosts",
+    ),
+    (
+        &["ha.zookeeper.quorum = za:2181,z2:2181,z3:2181", "10.0.0.1 z1 za"],
+        "failover/zookeeper-strangers",
+    ),
+    (&["zoo.server.1 = z1\\:2888\\:3888"], "failover/zookeeper-strangers"),
+    (
+        &["NS2", "dfs.namenode.shared.edits.dir.ns2 = qjournal://j2:8485;j3:8485;j4:8485/ns2"],
+        "voters/journals-even",
+    ),
+    (&["j1 /eu/a/1", "j2 /eu/a/2", "j3 /eu/b/1", "h1 /eu/a/1", "h2 /eu/b/1"], "places/one-rack"),
     (&["dfs.ha.automatic-failover.enabled = True"], "failover/manual"),
     (&["dfs.ha.tail-edits.in-progress = TRUE"], "stock/standby-behind"),
     (&["dfs.ha.fencing.methods = com.acme.Fence(arg one)"], "fencing/unreadable"),

@@ -142,7 +142,7 @@ fn refuse_crowds(keys: &Resources, servers: &[Server]) -> Result<(), Wrong> {
 pub(super) struct Deriver<'a> {
     pub(super) keys: &'a mut Resources,
     table: &'a HostTable,
-    journals: BTreeSet<(String, String)>,
+    journals: BTreeSet<(String, String, Option<String>)>,
     /// Nameservices that share no JournalNode with another.
     apart: BTreeSet<String>,
     pub(super) cluster: Cluster,
@@ -217,7 +217,10 @@ impl Deriver<'_> {
             let mut others = journals.iter().filter(|other| other.0 != of.0);
             1 < journals.len() && others.all(|other| other.1.is_disjoint(&of.1))
         };
-        journals.iter().filter(apart).map(|of| of.0.to_string()).collect()
+        // Those that share some have one quorum, unless their lists differ.
+        let shared = BTreeSet::from_iter(journals.iter().filter(|of| !apart(of)).map(|of| &of.1));
+        let is_own = |of: &&(&str, BTreeSet<String>)| 1 < shared.len() || apart(of);
+        journals.iter().filter(is_own).map(|of| of.0.to_string()).collect()
     }
 
     /// Those whose journals these files name: others are somebody else's clusters, which clients
@@ -343,10 +346,10 @@ impl Deriver<'_> {
             }
             let host = self.host_of(address, key)?;
             // One daemon on a host serves the journals of all nameservices; another port is
-            // another daemon.
+            // another daemon. Here one that votes in two different quorums is two.
             let port = host_and_port(address).1.map_or("8485", str::trim);
-            if self.journals.insert((host.clone(), port.to_string())) {
-                let group = self.apart.contains(group).then(|| clean(group));
+            let group = self.apart.contains(group).then(|| clean(group));
+            if self.journals.insert((host.clone(), port.to_string(), group.clone())) {
                 self.run(&host, Run { role: JOURNALNODE, name: None, group });
             }
             journals += 1;
@@ -414,7 +417,7 @@ impl Deriver<'_> {
         let Some(default) = self.keys.take("fs.defaultFS") else { return };
         let authority = default.strip_prefix("hdfs://").unwrap_or_default();
         let authority = authority.split('/').next().unwrap_or_default();
-        if !groups.contains(&authority) {
+        if !groups.contains(&host_and_port(authority).0) {
             let note = format!(
                 "fs.defaultFS = \"{}\" is none of the nameservices {}: clients that do not name \
                  one miss the failover",
@@ -434,6 +437,12 @@ impl Deriver<'_> {
         };
         let own = self.keys.set.keys().find(is_own).cloned();
         let key = own.as_deref().unwrap_or(QUORUM);
+        let value = |key: &str| self.keys.set.get(key).map(|set| &set.value);
+        let others = self.keys.set.keys().filter(is_own).filter(|one| value(one) != value(key));
+        for other in Vec::from_iter(others.cloned()) {
+            let note = format!("{other} is left out: all are imported and checked with {key}");
+            self.note(self.place(&other), &note);
+        }
         let place = self.place(key);
         let quorum = self.keys.take(key);
         if automatic && quorum.is_none() && servers.is_some() {

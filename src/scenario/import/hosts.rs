@@ -35,19 +35,17 @@ impl HostTable {
             match words.as_slice() {
                 [] => {}
                 [host, path] if path.starts_with('/') => {
-                    let mut steps = path.split('/').filter(|step| !step.is_empty());
-                    let (first, second) = (steps.next(), steps.next());
-                    let (site, rack) = match (first, second) {
-                        (Some(site), Some(rack)) => (site, rack),
-                        (Some(rack), None) => ("site1", rack),
-                        (None, _) => return Err(Wrong::at(place, "an empty path to a rack")),
+                    let steps = Vec::from_iter(path.split('/').filter(|step| !step.is_empty()));
+                    let at = match steps.as_slice() {
+                        [] => return Err(Wrong::at(place, "an empty path to a rack")),
+                        [rack] => ("site1".to_string(), (*rack).to_string()),
+                        [site, rack @ ..] => ((*site).to_string(), rack.join("-")),
                     };
-                    let at = (site.to_string(), rack.to_string());
-                    table.places.insert((*host).to_string(), at);
+                    table.places.insert(host.to_ascii_lowercase(), at);
                 }
                 [address, name, others @ ..] => {
                     for alias in [address, name].into_iter().chain(others) {
-                        table.names.insert((*alias).to_string(), (*name).to_string());
+                        table.names.insert(alias.to_ascii_lowercase(), name.to_ascii_lowercase());
                     }
                 }
                 [word] => {
@@ -65,9 +63,18 @@ impl HostTable {
         Ok(table)
     }
 
-    /// The one name of a host.
+    /// The one name of a host; to DNS capitals are no other name.
     pub(super) fn name(&self, host: &str) -> String {
-        self.names.get(host).map_or_else(|| host.to_string(), String::clone)
+        let host = host.to_ascii_lowercase();
+        self.names.get(&host).cloned().unwrap_or(host)
+    }
+
+    /// The names in a value that the table knows, each with the one name of its host.
+    pub(super) fn aliases_in(&self, value: &str) -> BTreeMap<String, String> {
+        let named = |word: &str| {
+            Some((word.to_string(), self.names.get(&word.to_ascii_lowercase())?.clone()))
+        };
+        value.split([',', ';', ':', '/']).map(str::trim).filter_map(named).collect()
     }
 
     /// A host that somebody has written, under its one name.
@@ -76,7 +83,7 @@ impl HostTable {
         let fits = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
         let is_token = host.starts_with("__") && host.ends_with("__");
         if host.is_empty() || host.len() > 253 || is_token || !host.chars().all(fits) {
-            return Err(Wrong::at(place, format!("\"{}\" is no host", shortened(&host)))
+            return Err(Wrong::at(place, format!("\"{}\" is no host", shortened(written.trim())))
                 .hint("a template? render it first"));
         }
         Ok(host)

@@ -184,7 +184,8 @@ pub fn same_host(one: &str, other: &str) -> bool {
     let short = |name: &str, long: &str| {
         long.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     };
-    short(one, other) || short(other, one)
+    let (one, other) = (one.to_ascii_lowercase(), other.to_ascii_lowercase());
+    short(&one, &other) || short(&other, &one)
 }
 
 struct Importer<'a> {
@@ -205,7 +206,7 @@ impl Importer<'_> {
         self.notes.extend(keys.notes.iter().chain(&hive.notes).cloned());
         let mut written: Vec<Keys> = self.words.sections.iter().map(Keys::of).collect();
         let mut unused = Vec::new();
-        let said = self.said([&keys, &hive], others, &cluster);
+        let said = self.said([&keys, &hive], others, (&cluster, table));
         let hadoop =
             keys.set.into_iter().map(|(name, set)| ("hadoop", renamed(&name, &cluster), set));
         let hive = hive.set.into_iter().map(|(name, set)| ("hive", name, set));
@@ -270,7 +271,7 @@ impl Importer<'_> {
         &self,
         files: [&Resources; 2],
         others: &[(&'static str, Vec<Line>)],
-        cluster: &Cluster,
+        (cluster, table): (&Cluster, &HostTable),
     ) -> Vec<Said> {
         let [hadoop, hive] = ["hadoop", "hive"].map(|family| self.words.keys_of(family));
         let rows: Vec<_> = others.iter().map(|(family, _)| self.words.keys_of(family)).collect();
@@ -299,6 +300,7 @@ impl Importer<'_> {
                 name: name.clone(),
                 key: row.unwrap_or(newest),
                 family: Some(family),
+                aliases: table.aliases_in(&value),
                 value,
                 at,
                 counts,

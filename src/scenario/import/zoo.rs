@@ -46,7 +46,8 @@ pub(super) fn read_lines(source: usize, text: &str) -> Vec<Line> {
         let (key, value) = logical.split_at(end.unwrap_or(logical.len()));
         let value = value.trim_start();
         let value = value.strip_prefix(['=', ':']).unwrap_or(value).trim();
-        let (key, value) = (key.to_string(), value.to_string());
+        // As `Properties.store` writes them.
+        let (key, value) = (key.to_string(), value.replace("\\:", ":").replace("\\=", "="));
         found.insert(key.clone(), Line::new(key, value, place));
     }
     let mut lines: Vec<Line> = found.into_values().collect();
@@ -79,7 +80,7 @@ fn parse_server(line: &Line, id: String) -> Result<Server, Wrong> {
         Wrong::at(line.place, format!("server.{} = \"{}\"", id, shortened(&line.value)))
             .hint("expected host:2888:3888, perhaps with :observer and ;2181")
     };
-    if id.parse::<u32>().is_err() {
+    if id.parse::<u64>().is_err() {
         return Err(wrong());
     }
     let address = line.value.split([';', '|']).next().unwrap_or_default();
@@ -89,7 +90,7 @@ fn parse_server(line: &Line, id: String) -> Result<Server, Wrong> {
         part.filter(|port| port.parse::<u16>().is_ok()).map(str::to_string).ok_or_else(wrong)
     };
     let ports = (port(parts.next())?, port(parts.next())?);
-    let observer = match parts.next() {
+    let observer = match parts.next().map(str::to_ascii_lowercase).as_deref() {
         None | Some("participant") => false,
         Some("observer") => true,
         Some(_) => return Err(wrong()),

@@ -128,3 +128,22 @@ fn servers_that_nobody_checks_are_told() {
     let (imported, _) = import_stack::import_files(&[("keepalived.conf", lvs)]).expect("sound");
     assert_noted(&imported, "never takes this server out");
 }
+
+#[test]
+fn an_ensemble_that_is_left_out_is_told() {
+    let keys = [
+        ("dfs.nameservices", "a,b"),
+        ("dfs.ha.namenodes.a", "a1,a2"),
+        ("dfs.ha.namenodes.b", "b1,b2"),
+        ("dfs.namenode.rpc-address.a.a1", "ha1:8020"),
+        ("dfs.namenode.rpc-address.a.a2", "ha2:8020"),
+        ("dfs.namenode.rpc-address.b.b1", "hb1:8020"),
+        ("dfs.namenode.rpc-address.b.b2", "hb2:8020"),
+        ("dfs.namenode.shared.edits.dir.a", "qjournal://j1:8485;j2:8485;j3:8485/a"),
+        ("dfs.namenode.shared.edits.dir.b", "qjournal://j1:8485;j2:8485;j3:8485/b"),
+        ("dfs.ha.automatic-failover.enabled", "true"),
+        ("ha.zookeeper.quorum.a", "z1:2181,z2:2181,z3:2181"),
+        ("ha.zookeeper.quorum.b", "hb1:2181"),
+    ];
+    assert_noted(&imported(&keys, &[]), "ha.zookeeper.quorum.b is left out");
+}
