@@ -7,6 +7,7 @@
 mod hdfs;
 mod impala;
 mod sentences;
+mod stack;
 mod zookeeper;
 
 use std::collections::BTreeSet;

@@ -1,7 +1,7 @@
 //! Properties: none without a planted violation that it catches and a look-alike that it spares.
 //!
 //! Here: that each has its file, its two-sided test and its row in docs/PROPERTIES.md, and that
-//! every historic bug has a row and a test.
+//! every historic bug has a row, a test and a history after its report.
 //! Never here: what the properties say.
 //! Modelled on: STYLE, rule 20; the mutation ledger.
 
@@ -31,6 +31,24 @@ fn every_property_has_a_planted_violation_that_it_catches() {
         }
         if !ledger.lines().any(|line| line.starts_with(&format!("| `{}` |", property.name))) {
             wrong.push(format!("docs/PROPERTIES.md has no row of {}", property.name));
+        }
+    }
+    nothing_wrong(&wrong);
+}
+
+/// No property forbids what their reports saw; docs/PROPERTIES.md says why.
+const WITHOUT_A_HISTORY: [&str; 3] = ["HDFS-16659", "HIVE-29720", "IMPALA-13159"];
+
+#[test]
+fn every_plant_has_a_history_after_its_report() {
+    let reports = files(&["src/oracle/reports"], "rs");
+    let mut wrong = Vec::new();
+    for plant in Registry::builtin().plants() {
+        let quoted = format!("\"{}\"", plant.name);
+        let told = reports.iter().any(|source| source.text.contains(&quoted));
+        if told == WITHOUT_A_HISTORY.contains(&plant.name) {
+            let what = if told { "has a history, and is listed as without" } else { "has none" };
+            wrong.push(format!("src/oracle/reports: {} {what}", plant.name));
         }
     }
     nothing_wrong(&wrong);
