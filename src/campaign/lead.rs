@@ -12,7 +12,7 @@
 use super::compare::{Comparison, telling};
 use super::year::{a_year, doubt_of_sum, float};
 use crate::engine::time::SimDuration;
-use crate::measure::ServiceMeasure;
+use crate::measure::{Loss, ServiceMeasure};
 use crate::runner::record::Record;
 
 /// By how much less users miss in a year.
@@ -38,8 +38,7 @@ pub(super) type Missed = fn(&ServiceMeasure) -> SimDuration;
 /// Time without service.
 pub(super) const AWAY: Missed = |measure| measure.unavailable;
 /// Time whose writes are gone.
-pub(super) const LOST: Missed =
-    |measure| measure.loss.and_then(|loss| loss.rpo).unwrap_or_default();
+pub(super) const LOST: Missed = |measure| measure.loss.map(Loss::span).unwrap_or_default();
 /// The two together.
 pub(super) const BOTH: Missed = |measure| AWAY(measure) + LOST(measure);
 

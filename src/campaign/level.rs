@@ -39,7 +39,7 @@ pub fn level(cell: &CellSummary) -> Option<u8> {
             None => SimDuration::ZERO,
         };
         // What a deposed server acknowledged after the onset has no age, and is lost all the same.
-        let rpo = rpo.max(SimDuration::from_nanos(service.lost_most.min(1)));
+        let rpo = rpo.max(service.span_most).max(SimDuration::from_nanos(service.lost_most.min(1)));
         worst = (worst.0.max(rto), worst.1.max(rpo));
     }
     let fits = |(_, rto, rpo): &&(u8, u64, u64)| {
@@ -58,7 +58,7 @@ mod tests {
     fn a_loss_costs_the_highest_level_and_a_run_without_end_costs_all() {
         let mut cell = summarize(&sample::comparison(5)).cells.remove(0);
         cell.services.truncate(1);
-        cell.services[0].lost_most = 0;
+        (cell.services[0].lost_most, cell.services[0].span_most) = (0, SimDuration::ZERO);
         let mut with = |rto: Rto, rpo: u64| {
             let service = &mut cell.services[0];
             service.rto = Spread { max: Some(rto), ..service.rto.clone() };
@@ -76,6 +76,8 @@ mod tests {
         with(lasted(900), 0);
         cell.services[0].lost_most = 46;
         assert_eq!(level(&cell), Some(5), "a loss without an age");
+        cell.services[0].span_most = SimDuration::from_secs(3_600);
+        assert_eq!(level(&cell), Some(4), "the writes of an hour, all from after the fault");
         cell.services[0].rpo_at_least = true;
         assert_eq!(level(&cell), None, "all that was ever written is gone");
     }

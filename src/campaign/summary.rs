@@ -125,6 +125,8 @@ pub struct ServiceSummary {
     pub lost: Share,
     /// Most acknowledged operations lost in one run.
     pub lost_most: u64,
+    /// The longest time whose writes one run lost, those from after the fault too.
+    pub span_most: SimDuration,
     /// Runs that left an operation of which one store has its part and another has not.
     pub halved: u64,
     /// Most such operations in one run.
@@ -330,6 +332,7 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
         rpo_censored: losses().filter(|loss| loss.rpo.is_none()).count() as u64,
         lost: interval::rare(lost, losses().filter(is_known).count() as u64),
         lost_most,
+        span_most: losses().map(|loss| loss.span()).max().unwrap_or_default(),
         halved: losses().filter(|loss| 0 < loss.halves).count() as u64,
         halves_most: losses().map(|loss| loss.halves).max().unwrap_or(0),
         phases: phases(&all),

@@ -37,7 +37,7 @@ pub struct Year {
     pub at_least: bool,
     /// What contributes most.
     pub mostly: String,
-    /// Acknowledged writes of so long are lost in a mean year.
+    /// Acknowledged writes of so long are lost in a mean year, those from after a fault too.
     pub lost: SimDuration,
     /// Or more: all that a run had written is gone, or its audit could not look at everything.
     pub lost_at_least: bool,
@@ -145,7 +145,7 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
                 most = (rate * mean, &cell.disaster);
             }
             let losses: Vec<_> = runs.iter().filter_map(|one| one.measure.loss.as_ref()).collect();
-            let ages = losses.iter().map(|loss| loss.rpo.unwrap_or(SimDuration::ZERO));
+            let ages = losses.iter().map(|loss| loss.span());
             let age = Mean::of(&ages.map(|age| float(age.as_nanos())).collect::<Vec<_>>()).value;
             lost += rate * age;
             let stays_away = runs.iter().any(|one| one.measure.rto.censored());

@@ -23,6 +23,10 @@ use crate::history::{OpId, Outcome, SharedLog};
 pub struct Loss {
     /// Age of the loss; zero if nothing is lost; `None`: the audit could not look at everything.
     pub rpo: Option<SimDuration>,
+    /// Lost writes from after that age's end, as the time in which so many were written before the
+    /// first onset.
+    #[serde(default)]
+    pub later: SimDuration,
     /// Acknowledged writes that are gone.
     pub lost_ops: u64,
     /// Their payload, in bytes.
@@ -41,6 +45,11 @@ pub struct Loss {
 }
 
 impl Loss {
+    /// The writes of how long are gone, from before the fault and after it; at least.
+    pub fn span(self) -> SimDuration {
+        self.rpo.unwrap_or_default() + self.later
+    }
+
     /// Writes are gone, and the RPO does not show it: all are from after the last onset.
     pub fn is_ageless(self) -> bool {
         0 < self.lost_ops && self.rpo == Some(SimDuration::ZERO)
@@ -106,12 +115,27 @@ impl Tracker {
         behind(oldest).map(|first| if goes_on { first.max(last_lost) } else { first })
     }
 
+    /// See [`Loss::later`]; zero if the pace of writes is not known.
+    fn later(&self, oldest: SimTime, onsets: &[SimTime]) -> SimDuration {
+        let end = self.end_of(oldest, onsets);
+        let is_lost = |write: &&Write| self.present.get(&write.op) == Some(&false);
+        let lost = self.acknowledged.iter().filter(is_lost);
+        let later = lost.filter(|write| end < Some(write.at)).count() as u64;
+        let onset = onsets.first().copied().unwrap_or(SimTime::NEVER);
+        let calm = || self.acknowledged.iter().map(|write| write.at).take_while(|at| *at < onset);
+        match calm().next().zip(calm().enumerate().last()) {
+            Some((first, (gaps @ 1.., last))) => last.since(first).scaled(later, gaps as u64),
+            Some(_) | None => SimDuration::ZERO,
+        }
+    }
+
     /// `onsets` in order of time.
     pub(super) fn finish(&self, onsets: &[SimTime]) -> Option<Loss> {
         let first = self.acknowledged.iter().next()?.at;
         let due = |at: SimTime| self.audit_began.is_none_or(|began| at < began);
         let nothing = Loss {
             rpo: None,
+            later: SimDuration::ZERO,
             lost_ops: 0,
             lost_bytes: 0,
             oldest_lost: None,
@@ -136,6 +160,7 @@ impl Tracker {
         };
         if loss.unaudited == 0 {
             loss.rpo = Some(loss.oldest_lost.map_or(SimDuration::ZERO, age));
+            loss.later = loss.oldest_lost.map_or(SimDuration::ZERO, |at| self.later(at, onsets));
             loss.rpo_at_least =
                 loss.oldest_lost == Some(first) && loss.rpo != Some(SimDuration::ZERO);
         }
@@ -184,6 +209,17 @@ mod tests {
             tracker.finish(&[s(30), s(60), s(90)]).and_then(|loss| loss.rpo)
         };
         assert_eq!([false, true].map(rpo), [30, 10].map(|age| Some(SimDuration::from_secs(age))));
+    }
+
+    #[test]
+    fn writes_from_after_the_fault_count_by_the_pace_from_before_it() {
+        let lost = |gone: &[u64]| {
+            let mut tracker = acknowledged(&[(1, 10), (2, 20), (3, 30), (4, 90), (5, 91), (6, 92)]);
+            (1..=6).for_each(|op| tracker.audited(OpId(op), !gone.contains(&op)));
+            let loss = tracker.finish(&[s(35)]).expect("writes");
+            [loss.rpo.expect("audited"), loss.span()].map(|span| span.as_millis() / 1_000)
+        };
+        assert_eq!([&[3][..], &[4, 5], &[3, 6]].map(lost), [[5, 5], [0, 20], [5, 15]]);
     }
 
     #[test]

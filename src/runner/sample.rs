@@ -54,6 +54,7 @@ pub(crate) fn record() -> Record {
         unknown: 2,
         resolution: Some(SimDuration::from_nanos(50_312_345)),
         loss: Some(Loss {
+            later: SimDuration::ZERO,
             rpo: Some(ms(1_250)),
             lost_ops: 25,
             lost_bytes: 3_200,
