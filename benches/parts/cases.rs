@@ -15,11 +15,21 @@ impl FileReader for Disk {
 }
 
 /// A file below `scenarios/cases`, with values set as after `--set`.
-pub(crate) fn scenario(name: &str, sets: &[String], registry: &Registry) -> Arc<Scenario> {
+pub(crate) fn loaded(
+    name: &str,
+    sets: &[String],
+    registry: &Registry,
+) -> Result<Arc<Scenario>, String> {
     let path = format!("{}/scenarios/cases/{name}.toml", env!("CARGO_MANIFEST_DIR"));
-    let loaded = load(&path, sets, &Disk, &Vocabulary::of(registry)).expect("it loads");
+    let loaded =
+        load(&path, sets, &Disk, &Vocabulary::of(registry)).map_err(|why| why.to_string())?;
     let Document::Scenario(scenario) = loaded.document else { panic!("a scenario") };
-    Arc::new(*scenario)
+    Ok(Arc::new(*scenario))
+}
+
+/// The same, of which it is known that it loads.
+pub(crate) fn scenario(name: &str, sets: &[String], registry: &Registry) -> Arc<Scenario> {
+    loaded(name, sets, registry).expect("it loads")
 }
 
 /// A run of it with the seed that `hadr run` takes if none is given.

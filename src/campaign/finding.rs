@@ -35,15 +35,17 @@ impl<'a> Workbench<'a> {
         warm.entry(sets.to_vec()).or_insert_with(|| (self.design)(sets)).clone()
     }
 
-    /// Runs a case; `None`: it cannot be built.
+    /// Runs a case; `None`: it cannot be built, or a fault names somebody who is not in it.
     pub fn judge(&self, case: &Case) -> Option<Judged> {
-        let mut run = self.warm(&case.sets)?;
+        let run = self.warm(&case.sets);
+        let mut run = run.filter(|run| case.plan.iter().all(|fault| run.knows_all_of(fault)))?;
         run.add_faults(&[looked_after()]);
         run.add_faults(&case.plan);
         Some(run.judge())
     }
 
-    /// The smallest case in which the same property breaks.
+    /// The smallest case in which the same property breaks, and none in the `honest` design: the
+    /// same without its plants.
     ///
     /// # Errors
     /// A trial that panicked.
@@ -51,12 +53,17 @@ impl<'a> Workbench<'a> {
         &self,
         plan: Vec<Fault>,
         property: &str,
+        honest: Option<&Workbench<'_>>,
         pool: &Pool<'_>,
     ) -> Result<Shrunk, Panicked> {
         let breaks = |case: &Case| {
             let judged = self.judge(case);
             let violations = judged.map(|judged| judged.violations).unwrap_or_default();
             violations.first().is_some_and(|found| found.property == property)
+        };
+        let spares = |case: &Case| {
+            honest
+                .is_none_or(|bench| bench.judge(case).is_some_and(|run| run.violations.is_empty()))
         };
         let smaller = |case: &Case| {
             let Some((run, judged)) = self.warm(&case.sets).zip(self.judge(case)) else {
@@ -66,6 +73,9 @@ impl<'a> Workbench<'a> {
             let blows = judged.fates_of(&case.plan);
             let blows = blows.filter(|(_, fault)| !matches!(fault.kind, Kind::Admin { .. }));
             let struck = blows.flat_map(|(injury, _)| run.roles_struck(injury));
+            // Who is on the far side of a cut is struck as well.
+            let beyond = case.plan.iter().flat_map(|fault| fault.kind.groups());
+            let struck = struck.chain(beyond.filter_map(|group| run.role_named(group)));
             let mut sets = run.scenario().smaller(&struck.collect());
             if case.plan.iter().any(takes_from_all) {
                 // A minority must not become a majority, which excuses any loss.
@@ -77,7 +87,8 @@ impl<'a> Workbench<'a> {
             sets
         };
         let moved = |case: &Case| self.moved(case);
-        let trials = Trials { breaks: &breaks, smaller: &smaller, moved: &moved, pool };
+        let shows = |case: &Case| breaks(case) && spares(case);
+        let trials = Trials { breaks: &shows, smaller: &smaller, moved: &moved, pool };
         trials.shrink(Case { sets: Vec::new(), plan })
     }
 

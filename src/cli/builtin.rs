@@ -129,6 +129,18 @@ const INGEST: Files = &[
     file!("disasters/sites/watchers-cut.toml"),
 ];
 
+/// Ways to lead users to another site.
+const SWITCHING: Files = &[
+    file!("architectures/switching/base.toml"),
+    file!("architectures/switching/names.toml"),
+    file!("architectures/switching/names-kept-too-long.toml"),
+    file!("architectures/switching/addresses.toml"),
+    file!("architectures/switching/gslb.toml"),
+    file!("disasters/sites/site-outage.toml"),
+    file!("disasters/sites/site-loss.toml"),
+    file!("disasters/sites/main-isolated.toml"),
+];
+
 /// Ways to keep a database up.
 const DATABASE: Files = &[
     file!("architectures/database/mysql-async.toml"),
@@ -201,10 +213,11 @@ const STACK: Files = &[
 ];
 
 /// What can be compared by name; the first if nothing is said.
-const FAMILIES: [(&str, &[Files]); 9] = [
+const FAMILIES: [(&str, &[Files]); 10] = [
     ("whole", &[WHOLE, DISASTERS, DAEMONS]),
     ("sites", &[SITES, DISASTERS]),
     ("ingest", &[INGEST]),
+    ("switching", &[SWITCHING]),
     ("mistakes", &[MISTAKES]),
     ("hdfs", &[HDFS]),
     ("database", &[DATABASE]),

@@ -44,10 +44,11 @@ use crate::systems::Registry;
 /// architecture that brings faults of its own is run as it is. Families come with hadr and are
 /// compared by their names: `whole`, designs of data centres with every service under every
 /// disaster (if nothing is said); `sites`, the same without Impala and the loss of single daemons,
-/// which is quicker; `ingest`, two sites that both take files; `mistakes`, files that somebody
-/// deletes; ways to keep one service up: `hdfs`, `database`, `metastore`, `membership` (of an
-/// Impala); and `stack`, one site under heavier load. What is set of `fault` and `every` is set
-/// in disasters, everything else in architectures. Files of the same name go by their paths.
+/// which is quicker; `ingest`, two sites that both take files; `switching`, ways to lead users to
+/// another site; `mistakes`, files that somebody deletes; ways to keep one service up: `hdfs`,
+/// `database`, `metastore`, `membership` (of an Impala); and `stack`, one site under heavier load.
+/// What is set of `fault` and `every` is set in disasters, everything else in architectures. Files
+/// of the same name go by their paths.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct CompareArgs {

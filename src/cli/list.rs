@@ -88,6 +88,7 @@ const FAULTS: &[(&str, &str)] = &[
     ("message-lost", "a message of one kind, or its answer, is lost with its connection"),
     ("cpu-slow", "all work on a host takes longer"),
     ("disk-slow", "a host's disks take longer"),
+    ("surge", "users on a host call more often"),
     ("disk-stall", "a host's disks answer nothing"),
     ("disk-full", "a host's disks refuse to store"),
     ("disk-lie", "a host's disks report a sync that they have not made"),

@@ -232,6 +232,15 @@ impl World {
         self.core.hosts[host.index()].cores.pace = pace;
     }
 
+    /// Users on a host call so many times as often, from their next call on: [`Ctx::think_time`].
+    ///
+    /// [`Ctx::think_time`]: super::Ctx::think_time
+    pub fn hurry_users(&mut self, host: HostId, times: u32) {
+        assert!(0 < times, "users go on calling");
+        self.fault_on(host);
+        self.core.hosts[host.index()].demand = times;
+    }
+
     /// The process's volume is full, or has room again.
     pub fn fill_disk(&mut self, process: ProcessId, full: bool) {
         self.fault_at(process);

@@ -169,6 +169,8 @@ pub(super) struct HostState {
     pub(super) was_running: Vec<ProcessId>,
     /// How often it lost power.
     pub(super) power_losses: u64,
+    /// Its users call so many times as often as they usually do.
+    pub(super) demand: u32,
 }
 
 #[derive(Clone, Copy, Default)]

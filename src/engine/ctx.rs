@@ -22,6 +22,7 @@ use super::resource::ResourceState;
 use super::rest::Pings;
 use super::tcp::address::Claim;
 use super::tcp::ipvs::VirtualServer;
+use super::tcp::name::Lifetime;
 use super::time::{LocalTime, SimDuration, SimTime};
 use super::trigger::Crash;
 use super::volume::{FileName, Record, Volume, single};
@@ -187,9 +188,9 @@ impl<'a> Ctx<'a> {
     }
 
     /// Changes a record of DNS: whoever connects to that reserved process reaches `to`, as soon as
-    /// the copy of the record that his host keeps is older than `ttl`. What is connected stays.
-    pub fn publish(&mut self, name: ProcessId, to: ProcessId, ttl: SimDuration) {
-        self.ask(Effect::Publish { name, to, ttl });
+    /// the copy of the record that his host keeps has had its `life`. What is connected stays.
+    pub fn publish(&mut self, name: ProcessId, to: ProcessId, life: Lifetime) {
+        self.ask(Effect::Publish { name, to, life });
     }
 
     /// Starts to connect. The outcome comes as an event; the only time-out is the kernel's (127 s).

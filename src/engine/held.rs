@@ -10,7 +10,7 @@ use super::note::Note;
 use super::process::{Conn, Gate, Mark, Port, Slot, Tag};
 use super::tcp::address::Claim;
 use super::tcp::ipvs::VirtualServer;
-use super::time::SimDuration;
+use super::tcp::name::Lifetime;
 use super::trigger::Crash;
 use super::volume::{AnyFile, FileName};
 
@@ -32,7 +32,7 @@ pub(super) enum Effect {
     Publish {
         name: ProcessId,
         to: ProcessId,
-        ttl: SimDuration,
+        life: Lifetime,
     },
     ClaimAddress {
         address: ProcessId,
@@ -108,8 +108,8 @@ impl Clone for Effect {
             Effect::Close { conn, abort } => Effect::Close { conn: *conn, abort: *abort },
             Effect::Listen(listener) => Effect::Listen(*listener),
             Effect::Unlisten { port } => Effect::Unlisten { port: *port },
-            Effect::Publish { name, to, ttl } => {
-                Effect::Publish { name: *name, to: *to, ttl: *ttl }
+            Effect::Publish { name, to, life } => {
+                Effect::Publish { name: *name, to: *to, life: *life }
             }
             Effect::ClaimAddress { address, holder, claim } => {
                 Effect::ClaimAddress { address: *address, holder: *holder, claim: *claim }
@@ -235,7 +235,7 @@ impl Core {
             Effect::Unlisten { port } => {
                 self.processes[process.index()].listening.retain(|open| open.port != port);
             }
-            Effect::Publish { name, to, ttl } => self.publish(name, to, ttl),
+            Effect::Publish { name, to, life } => self.publish(name, to, life),
             Effect::ClaimAddress { address, holder, claim } => {
                 self.claim(address, (process, holder), claim)
             }

@@ -1,12 +1,13 @@
 //! Host: what a machine gives its processes: cores, and how long work takes on them.
 //!
 //! Here: the first free core; contention with others' work, which stretches every span of work, and
-//! puts off its beginning, but no timer.
+//! puts off its beginning, but no timer; how eager its users are.
 //! Never here: what the work is; disks, network.
 //! Modelled on: a scheduler's run queue as its victims see it: a factor with a long tail.
 
 use std::collections::VecDeque;
 
+use super::ctx::Ctx;
 use super::dice::{Address, Noise, Purpose};
 use super::disk::DiskOptions;
 use super::distributions::log_normal;
@@ -54,6 +55,18 @@ impl Default for Contention {
     fn default() -> Contention {
         let wait = SimDuration::ZERO;
         Contention { factor_ppm: 1_000_000, spread_ppm: 0, wait, wait_spread_ppm: 0 }
+    }
+}
+
+impl Ctx<'_> {
+    /// From one call of a user on this host to the next: the `usual` span, or less in a surge.
+    #[inline]
+    pub fn think_time(&self, usual: SimDuration) -> SimDuration {
+        let host = self.core.processes[self.me().index()].host;
+        match self.core.hosts[host.index()].demand {
+            1 => usual,
+            times => usual.scaled(1, times.into()),
+        }
     }
 }
 

@@ -57,6 +57,7 @@ pub use rest::Pings;
 pub use tcp::KEEP_ALIVE;
 pub use tcp::address::Claim;
 pub use tcp::ipvs::{Scheduler, Standing, VirtualServer};
+pub use tcp::name::Lifetime;
 pub use time::{LocalTime, Monotonic, SimDuration, SimTime, Wall};
 pub use volume::{FileName, Record};
 pub use world::{HostOptions, ProcessOptions, World};

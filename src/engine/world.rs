@@ -112,6 +112,7 @@ impl World {
             disk,
             was_running: Vec::new(),
             power_losses: 0,
+            demand: 1,
         });
         host
     }

@@ -75,6 +75,11 @@ pub enum Kind {
         /// So many times.
         times: u32,
     },
+    /// Users on a host call more often: a peak, or a backlog that is worked off.
+    Surge {
+        /// So many times.
+        times: u32,
+    },
     /// A host's disks answer nothing.
     DiskStall,
     /// A host's disks refuse to store.
@@ -215,6 +220,7 @@ impl Kind {
             Kind::Intercept { mishap: Mishap::Reset, .. } => "message-lost",
             Kind::Slow { device: Device::Cpu, .. } => "cpu-slow",
             Kind::Slow { device: Device::Disk, .. } => "disk-slow",
+            Kind::Surge { .. } => "surge",
             Kind::DiskStall => "disk-stall",
             Kind::DiskFull => "disk-full",
             Kind::DiskLie => "disk-lie",
@@ -243,6 +249,7 @@ impl Kind {
             | Kind::Partition(_)
             | Kind::Impair { .. }
             | Kind::Slow { .. }
+            | Kind::Surge { .. }
             | Kind::DiskStall
             | Kind::DiskFull
             | Kind::DiskLie
@@ -279,6 +286,7 @@ impl Kind {
             Kind::Swizzle { .. }
             | Kind::Partition(_)
             | Kind::Intercept { .. }
+            | Kind::Surge { .. }
             | Kind::DiskLie
             | Kind::DiskWipe { .. }
             | Kind::DiskCorrupt { .. }
@@ -313,6 +321,7 @@ impl Kind {
             | Kind::Impair { .. }
             | Kind::Intercept { nth: None, .. }
             | Kind::Slow { .. }
+            | Kind::Surge { .. }
             | Kind::DiskStall
             | Kind::DiskFull
             | Kind::DiskLie
@@ -340,6 +349,7 @@ impl Kind {
             | Kind::NewAddress
             | Kind::Partition(_)
             | Kind::Slow { .. }
+            | Kind::Surge { .. }
             | Kind::DiskStall
             | Kind::DiskFull
             | Kind::DiskLie

@@ -51,6 +51,8 @@ pub enum Unstruck {
     NoOther,
     /// Its target keeps no files of that kind.
     NoFiles,
+    /// No client of a workload is there.
+    NoUsers,
     /// Its command does not take these arguments.
     Refused,
     /// Nobody is there to carry its command out.
@@ -70,6 +72,7 @@ impl Unstruck {
             Unstruck::TooFew => "too few answered to its target to be parted like that",
             Unstruck::NoOther => "no other host is on the far side of it",
             Unstruck::NoFiles => "its target keeps no such files",
+            Unstruck::NoUsers => "no client of a workload stands on its target",
             Unstruck::Refused => {
                 "its command does not take these arguments; see `hadr list commands`"
             }

@@ -22,6 +22,7 @@ impl Group {
             Group::RegionOf(site) => format!("the region of site {site}"),
             Group::Beside { role, whom } => format!("{role}@{}", whom.phrase()),
             Group::Actor => "whoever sets it off".to_string(),
+            Group::Servers => "servers".to_string(),
             Group::Everything => "everything".to_string(),
         }
     }
@@ -52,6 +53,7 @@ impl Kind {
             Kind::Slow { device: Device::Disk, times } => {
                 &format!("has a disk {times} times slower")
             }
+            Kind::Surge { times } => &format!("has users who call {times} times as often"),
             Kind::DiskStall => "has a stalled disk",
             Kind::DiskFull => "has a full disk",
             Kind::DiskLie => "has a disk that lies about syncs",
@@ -95,6 +97,7 @@ impl Kind {
             | Kind::Partition(_) => "is connected again",
             Kind::Impair { .. } => "has a good network again",
             Kind::Slow { .. } => "is as fast as before",
+            Kind::Surge { .. } => "has users who call as before",
             Kind::DiskStall | Kind::DiskFull | Kind::DiskLie => "has a good disk again",
             Kind::ClockDrift { .. } => "has clocks that keep time again",
             Kind::Intercept { .. }

@@ -55,6 +55,8 @@ pub enum Group {
     },
     /// Whoever set the fault off.
     Actor,
+    /// All hosts on which a daemon runs: clients elsewhere live to tell what is lost.
+    Servers,
     /// All hosts.
     Everything,
 }

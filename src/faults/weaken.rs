@@ -109,6 +109,7 @@ impl Kind {
             | Kind::Partition(_)
             | Kind::Impair { .. }
             | Kind::Slow { .. }
+            | Kind::Surge { .. }
             | Kind::ClockJump { .. }
             | Kind::ClockDrift { .. }
             | Kind::Admin { .. }

@@ -78,6 +78,8 @@ pub const PROPERTIES: [Property; 26] = [
 pub struct Names {
     /// By `ProcessId`.
     pub processes: Arc<[String]>,
+    /// By `ProcessId`: a number that the processes of one group share.
+    pub groups: Arc<[usize]>,
     /// By `ResourceName`.
     pub resources: Arc<[String]>,
     /// By `ServiceName`.

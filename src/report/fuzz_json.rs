@@ -34,6 +34,7 @@ pub fn searched(searched: &Searched, files: &[String]) -> Value {
         "events": searched.events,
         "given_up": searched.given_up,
         "unchecked": searched.unchecked,
+        "unaudited": searched.unaudited,
         "simulated_s": searched.simulated.as_nanos() / 1_000_000_000,
         "features": searched.features,
         "hits": hits.collect::<Vec<_>>(),

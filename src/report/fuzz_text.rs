@@ -64,6 +64,9 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
     if 0 < searched.unchecked {
         let _ = writeln!(out, "in {} of them a checker gave up", searched.unchecked);
     }
+    if 0 < searched.unaudited {
+        let _ = writeln!(out, "in {} of them not every write was read back", searched.unaudited);
+    }
     out.push('\n');
     out.push_str("faults by the phase of a recovery that had ended last:\n");
     out.push_str(&table(searched));

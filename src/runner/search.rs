@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::behaviour::Behaviour;
 use super::session::{Session, Watch};
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::{Fate, Fault, Injury};
+use crate::faults::{Fate, Fault, Group, Injury};
 use crate::oracle::sometimes::Reached;
 use crate::oracle::{Gap, Violation};
 use crate::scenario::Scenario;
@@ -125,6 +125,25 @@ impl Session {
         struck.map(|one| &*one.role).collect()
     }
 
+    /// The role that a group speaks of, unless it is a place.
+    pub fn role_named<'a>(&'a self, group: &'a Group) -> Option<&'a str> {
+        if let Group::Selector(name) = group {
+            return self.registry.selectors().find(|spec| spec.name == name).map(|spec| spec.of);
+        }
+        if let Group::Role(role) = group { Some(role) } else { None }
+    }
+
+    /// Whether every process and host is there that a fault calls by its name.
+    pub fn knows_all_of(&self, fault: &Fault) -> bool {
+        fault.groups().into_iter().all(|mut group| {
+            while let Group::Beside { whom, .. } = group {
+                group = whom;
+            }
+            !matches!(group, Group::Process(name) if self.world.process_named(name).is_none())
+                && !matches!(group, Group::Host(name) if self.world.host_named(name).is_none())
+        })
+    }
+
     /// The role of each process, by its id.
     fn roles(&self) -> Vec<String> {
         let all = self.population.all();
@@ -152,6 +171,13 @@ impl Session {
         let (violations, mut gaps) = self.oracle.finish(ended_at);
         if let Some(limit) = self.world.limit_hit() {
             gaps.push(Gap::Unseen { what: format!("the run hit {limit} and was ended") });
+        }
+        let services = self.names.services.iter().zip(self.measures.finish(ended_at).services);
+        for (service, measure) in services.filter(|_| ended_well) {
+            if let Some(loss) = measure.loss.filter(|loss| loss.unaudited != 0) {
+                let (service, unaudited) = (service.clone(), loss.unaudited);
+                gaps.push(Gap::AuditIncomplete { service, unaudited });
+            }
         }
         Judged {
             violations,

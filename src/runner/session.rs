@@ -4,6 +4,7 @@
 //! Never here: files, output, a loop over seeds.
 //! Modelled on: madsim's runtime; DESIGN 2, `runner::Session`.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::assemble::{Assembled, assemble};
@@ -111,8 +112,15 @@ impl Session {
                 world.process_name(ProcessId(index)).to_string()
             })
             .collect();
+        let mut groups = vec![0; processes.len()];
+        let mut numbers = BTreeMap::new();
+        for placed in population.all() {
+            let next = numbers.len();
+            groups[placed.process.index()] = *numbers.entry(&placed.group).or_insert(next);
+        }
         let oracle = Oracle::new(oracle::Names {
             processes: processes.into(),
+            groups: groups.into(),
             resources: names.resources.clone().into(),
             services: names.services.clone().into(),
         });

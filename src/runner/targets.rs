@@ -4,6 +4,8 @@
 //! Never here: what is done to them.
 //! Modelled on: DESIGN 3.6: a role is a selector over claims in history.
 
+use std::collections::BTreeSet;
+
 use std::collections::BTreeMap;
 
 use super::claims::Claims;
@@ -102,6 +104,7 @@ impl<'a> Targets<'a> {
             | Group::Region(_)
             | Group::Domain(_)
             | Group::RegionOf(_)
+            | Group::Servers
             | Group::Everything => {
                 let hosts = self.hosts_of(group, world);
                 hosts.into_iter().flat_map(|host| world.processes_on(host)).collect()
@@ -126,6 +129,10 @@ impl<'a> Targets<'a> {
             Group::Region(name) => world.hosts_in_region(name),
             Group::Domain(name) => world.hosts_in_domain(name),
             Group::RegionOf(site) => world.hosts_around(site),
+            Group::Servers => {
+                let daemons = self.population.all().iter().filter(|one| one.load.is_none());
+                Vec::from_iter(BTreeSet::from_iter(daemons.map(|one| one.host)))
+            }
             Group::Everything => world.hosts(),
         }
     }

@@ -8,8 +8,9 @@ use super::format::{BANDWIDTH, NAME, NAMES};
 use super::shape::{Field, Names, Shape};
 
 const GROUP: Shape = Shape::Text(
-    "whom: a selector, a role, a process, \"everything\", or \"host:\", \"rack:\", \"site:\", \
-     \"region:\", \"domain:\" and a name; a role@whom; of a target with a trigger also \"actor\"",
+    "whom: a selector, a role, a process, \"everything\", \"servers\", or \"host:\", \"rack:\", \
+     \"site:\", \"region:\", \"domain:\" and a name; a role@whom; of a target with a trigger also \
+     \"actor\"",
 );
 const GROUPS: Shape = Shape::Either(&[GROUP, Shape::List(&GROUP)]);
 
@@ -55,6 +56,7 @@ pub const KINDS: &[&str] = &[
     "message-lost",
     "cpu-slow",
     "disk-slow",
+    "surge",
     "disk-stall",
     "disk-full",
     "disk-lie",
@@ -136,7 +138,11 @@ pub(super) const FAULT: &[Field] = &[
         "disk-wipe: only those of this kind, `snapshot` say",
     ),
     Field::may("records", Shape::Count, "disk-corrupt: how many of the last ones; 1"),
-    Field::may("times", Shape::Count, "cpu-slow, disk-slow: how many times longer work takes"),
+    Field::may(
+        "times",
+        Shape::Count,
+        "cpu-slow, disk-slow: how many times longer work takes; surge: users call more often",
+    ),
     Field::may(
         "by",
         Shape::SignedSpan,

@@ -19,6 +19,8 @@ use crate::faults::{Backup, Device, Direction, Group, Kind, Part, Reach, Shape};
 const COMMON: &[&str] =
     &["name", "kind", "target", "pick", "at", "on", "within", "for", "until", "give_up"];
 
+/// Each call of a surge is simulated.
+const SURGE_MAX: u32 = 1_000;
 /// A device that is slower than that does not work at all.
 const TIMES_MAX: u32 = 1_000_000;
 /// Each turn of a flapping link is an event.
@@ -38,7 +40,7 @@ fn own_fields(kind: &str) -> &'static [&'static str] {
         "throttle" => &["bandwidth", "from", "except", "direction"],
         "message-late" => &["message", "by", "part", "nth", "more", "from", "except", "direction"],
         "message-lost" => &["message", "part", "nth", "more", "from", "except", "direction"],
-        "cpu-slow" | "disk-slow" => &["times"],
+        "cpu-slow" | "disk-slow" | "surge" => &["times"],
         "disk-wipe" => &["files"],
         "disk-corrupt" => &["records"],
         "restart" => &["down", "pause"],
@@ -144,6 +146,10 @@ impl PlanReader<'_> {
                 needed("times", "times = 10")?;
                 let device = if name == "cpu-slow" { Device::Cpu } else { Device::Disk };
                 Kind::Slow { device, times: fields.count_in("times", 1, 2..=TIMES_MAX)? }
+            }
+            "surge" => {
+                needed("times", "times = 10")?;
+                Kind::Surge { times: fields.count_in("times", 1, 2..=SURGE_MAX)? }
             }
             "disk-stall" => Kind::DiskStall,
             "disk-full" => Kind::DiskFull,

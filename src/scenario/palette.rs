@@ -62,8 +62,11 @@ impl Scenario {
         let commands = commands.collect();
         // One disk of each quorum may be lost, always the same one: more would excuse any loss.
         let voters = words.selectors.iter().filter(|selector| selector.is_minority);
-        let last = |role: &str| processes.iter().rfind(|process| process.role == role);
-        let wiped = voters.filter_map(|selector| last(selector.role));
+        let last_of_each = |role: &str| {
+            let all = processes.iter().filter(|process| process.role == role);
+            BTreeMap::from_iter(all.map(|process| (&process.group, process))).into_values()
+        };
+        let wiped = voters.flat_map(|selector| last_of_each(selector.role));
         let parts = |role: &str| {
             let parts = words.parts.iter().filter(|part| part.role == role).map(|part| part.files);
             [None].into_iter().chain(parts.map(|files| Some(files.to_string()))).collect::<Vec<_>>()

@@ -195,6 +195,9 @@ impl PlanReader<'_> {
         if text == "everything" {
             return Ok(Group::Everything);
         }
+        if text == "servers" {
+            return Ok(Group::Servers);
+        }
         if let Some((role, whom)) = text.split_once('@') {
             if self.words.role(role).is_none() && self.words.selector(role).is_none() {
                 let known = self.words.roles.iter().map(|role| role.name);
@@ -254,7 +257,7 @@ impl PlanReader<'_> {
         let selectors = self.words.selectors.iter().map(|selector| selector.name);
         let roles = self.words.roles.iter().map(|role| role.name);
         let names = processes().map(|process| process.name.as_str());
-        let known = selectors.chain(roles).chain(names).chain(["everything"]);
+        let known = selectors.chain(roles).chain(names).chain(["everything", "servers"]);
         Err(Wrong::unknown(place, "target", text, known))
     }
 }

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::model::{Arrival, Load, Scenario};
+use super::model::{Arrival, Load, Scenario, Topology};
 use super::written::text;
 use crate::engine::time::SimDuration;
 
@@ -21,6 +21,18 @@ fn size(load: &Load) -> (u64, u64) {
 }
 
 impl Scenario {
+    /// The fields of a load that say whom it calls, and from which of several sites.
+    fn who_calls(&self, load: usize) -> String {
+        let Topology { processes, hosts, racks, sites, .. } = &self.topology;
+        let Some(client) = processes.iter().find(|process| process.load == Some(load)) else {
+            return String::new();
+        };
+        let group = client.group.as_ref().map(|group| format!(", group = {}", text(group)));
+        let site = &sites[racks[hosts[client.host].rack].site].name;
+        let on = (1 < sites.len()).then(|| format!(", on = {}", text(&format!("site:{site}"))));
+        group.into_iter().chain(on).collect()
+    }
+
     /// `path=value` as after `--set`, the boldest first. Following any of them again and again
     /// comes to an end. Of the roles that are `struck` two processes stay: that one alone does not
     /// bear a fault is no news, and not what the larger design suffered from.
@@ -29,16 +41,16 @@ impl Scenario {
         let sizes: Vec<_> = self.loads.iter().map(size).collect();
         let now: u64 = sizes.iter().map(|(clients, calls)| clients * 60 + calls).sum();
         for (clients, rate) in LOADS {
-            let load = |load: &Load| {
-                let service = text(&load.service);
-                format!("{{ service = {service}, clients = {clients}, rate = \"{rate}/s\" }}")
+            let load = |nth: usize| {
+                let (service, who) = (text(&self.loads[nth].service), self.who_calls(nth));
+                format!("{{ service = {service}, clients = {clients}, rate = \"{rate}/s\"{who} }}")
             };
             let one = u64::from(clients + rate) * 60;
             if one < now {
-                sets.extend(self.loads.iter().map(|one| format!("workload=[{}]", load(one))));
+                sets.extend((0..self.loads.len()).map(|one| format!("workload=[{}]", load(one))));
             }
             if 1 < self.loads.len() && one * (self.loads.len() as u64) < now {
-                let all: Vec<String> = self.loads.iter().map(load).collect();
+                let all: Vec<String> = (0..self.loads.len()).map(load).collect();
                 sets.push(format!("workload=[{}]", all.join(", ")));
             }
         }
@@ -46,6 +58,11 @@ impl Scenario {
         for process in self.topology.processes.iter().filter(|process| process.load.is_none()) {
             *counts.entry(&process.role).or_default() += 1;
         }
+        // One number for a role would make one cluster of several.
+        let group_of = |role| {
+            self.topology.processes.iter().filter(move |one| one.role == role).map(|one| &one.group)
+        };
+        counts.retain(|role, _| group_of(*role).collect::<BTreeSet<_>>().len() == 1);
         for (role, count) in counts {
             let lawful = if struck.contains(role) { 2..count } else { 1..count };
             let fewer = [1, 3, count - 1].into_iter().filter(|fewer| lawful.contains(fewer));

@@ -28,7 +28,9 @@ impl Scenario {
             let t = &self.topology;
             let runs = |role: &str| t.processes.iter().any(|process| process.role == role);
             let (has, what) = match group {
-                Group::Everything | Group::Actor | Group::Beside { .. } => continue,
+                Group::Everything | Group::Servers | Group::Actor | Group::Beside { .. } => {
+                    continue;
+                }
                 Group::Selector(name) => {
                     let role = words.selector(name).map_or(name.as_str(), |s| s.role);
                     (runs(role), role.to_string())
@@ -84,6 +86,7 @@ impl Scenario {
             | Group::Process(_)
             | Group::Beside { .. }
             | Group::Actor
+            | Group::Servers
             | Group::Everything => false,
         };
         (0..).zip(hosts).filter(|(at, host)| is_there(at, host)).map(|(index, _)| index).collect()

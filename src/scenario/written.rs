@@ -67,6 +67,7 @@ fn name(group: &Group) -> String {
         Group::RegionOf(site) => format!("region-of:{site}"),
         Group::Beside { role, whom } => format!("{role}@{}", name(whom)),
         Group::Actor => "actor".to_string(),
+        Group::Servers => "servers".to_string(),
         Group::Everything => "everything".to_string(),
     }
 }
@@ -149,7 +150,7 @@ fn of_kind(kind: &Kind) -> Fields {
             fields.extend(reached(reach));
             fields
         }
-        Kind::Slow { device: Device::Cpu | Device::Disk, times } => {
+        Kind::Slow { device: Device::Cpu | Device::Disk, times } | Kind::Surge { times } => {
             vec![("times", times.to_string())]
         }
         Kind::DiskWipe { files: Some(files) } => vec![("files", text(files))],

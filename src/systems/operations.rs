@@ -131,7 +131,7 @@ impl Operations {
     fn await_arrival(&mut self, delay: SimDuration, mean_gap: SimDuration, ctx: &mut Ctx<'_>) {
         let word = ctx.dice(ARRIVAL, self.arrivals).first();
         self.arrivals += 1;
-        ctx.arm(delay + exponential(mean_gap, word), Tag::new(Self::NEXT));
+        ctx.arm(delay + exponential(ctx.think_time(mean_gap), word), Tag::new(Self::NEXT));
     }
 
     /// No further operation begins.
@@ -181,7 +181,10 @@ impl Operations {
         ctx.note(Fact::Ended { service: self.service, op, outcome });
         if let Arrival::Closed { pace } = self.arrival {
             let took = ctx.now().monotonic.since(began);
-            ctx.arm(pace.saturating_sub(took), Tag::with(Self::NEXT, thread as u64));
+            ctx.arm(
+                ctx.think_time(pace).saturating_sub(took),
+                Tag::with(Self::NEXT, thread as u64),
+            );
         }
         let next = self.waiting.pop_front();
         self.busy[thread] = next.is_some();

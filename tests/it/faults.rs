@@ -257,6 +257,34 @@ fn clocks_that_drift_make_those_who_live_by_them_faster() {
     assert!(slow * 11 / 10 < fast, "{slow} and {fast} requests");
 }
 
+/// Ten calls a second for 20 s, and then for 100 s five times as many; of two surges the greater.
+#[test]
+fn in_a_surge_users_call_so_many_times_as_often() {
+    let surge = |times: u32| {
+        let fields = format!("name = \"{times}\"\ntimes = {times}\nat = \"0s\"\nfor = \"100s\"");
+        fault("surge", "everything", &fields)
+    };
+    for (roles, service) in [
+        ("zookeeper = 1", "zk-write"),
+        ("namenode = 1", "hdfs-meta-write"),
+        ("kudu-master = 1\nkudu-tserver = 3", "kudu-upsert"),
+    ] {
+        let calls = |plan: &str| run_on(roles, service, plan).services[0].measure.requests();
+        let more = calls(&(surge(5) + &surge(3))) - calls(&surge(2));
+        assert!((2_580..=3_420).contains(&more), "{service}: {more}"); // five spreads of 84
+    }
+}
+
+/// Or nobody would be left who knows what was acknowledged.
+#[test]
+fn a_blackout_of_the_servers_spares_their_clients_and_so_the_audit() {
+    let unread = |target: &str| {
+        let record = run(&fault("power-loss", target, "at = \"1s\"\nfor = \"1s\""));
+        record.gaps.iter().any(|gap| matches!(gap, Gap::AuditIncomplete { .. }))
+    };
+    assert!(unread("everything") && !unread("servers"));
+}
+
 #[test]
 fn a_fault_can_strike_whoever_set_it_off_or_whoever_stored_last_or_stands_beside() {
     let mark = "on = { mark = \"engine/disk-write\", nth = 50 }\nfor = \"5s\"";
@@ -352,6 +380,7 @@ fn what_can_do_nothing_has_not_struck_and_says_why() {
     for (plan, reason) in [
         (fault("cut", "everything", lasts), "no other host"),
         (fault("cut", "zk1", &format!("from = \"zk1\"\n{lasts}")), "no other host"),
+        (fault("surge", "zk1", &format!("times = 2\n{lasts}")), "no client of a workload"),
         (fault("admin", "zk1", command), "does not take these arguments"),
         (fault("disk-wipe", "jn1", &format!("files = \"snapshot\"\n{lasts}")), "no such files"),
     ] {

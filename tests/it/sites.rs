@@ -10,9 +10,10 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use hadr::campaign::pool::Pool;
+use hadr::engine::id::ProcessId;
 use hadr::engine::time::{SimDuration, SimTime};
 use hadr::history::{Fact, NoteName};
-use hadr::runner::{Session, Watch};
+use hadr::runner::{Session, Watch, Watched};
 use hadr::scenario::{Document, Loaded, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
@@ -219,6 +220,112 @@ fn what_follows_the_last_image_elsewhere_is_lost_and_nothing_else() {
                 }
             }
             assert!(0 < lost, "after {after} s");
+        }
+    }
+}
+
+/// When its client heard of it, who that is, and whether the audit has found it.
+type Write = (SimTime, ProcessId, bool);
+
+/// All that were acknowledged in a run, in their order.
+fn audited(case: &str, sets: &[String]) -> (Vec<Write>, Watched) {
+    let sets = Vec::from_iter(sets.iter().map(String::as_str).chain(["run.jitter=0s"]));
+    let case = Case::load(case, &sets).expect("a committed scenario");
+    let watched = case.open(3, Watch { history: true, ..Watch::default() }).finish_watched();
+    let (mut heard, mut writes) = (BTreeMap::new(), Vec::new());
+    for entry in &watched.history {
+        match Fact::read(&entry.note) {
+            Some(Fact::Ended { op, outcome: hadr::history::Outcome::Served, .. }) => {
+                heard.insert(op, entry.at);
+            }
+            Some(Fact::Audited { op, present, .. }) => writes.push((heard[&op], entry.by, present)),
+            Some(_) | None => {}
+        }
+    }
+    assert_eq!(writes.len(), heard.len(), "all are read back");
+    writes.sort();
+    (writes, watched)
+}
+
+fn at_ms(ms: u64) -> SimTime {
+    SimTime::START + SimDuration::from_millis(ms)
+}
+
+/// A replica falls silent at ten moments before its primary's end, which comes 30 s into the run.
+#[test]
+fn a_binlog_that_streams_loses_what_was_written_since_its_replica_last_heard() {
+    for nth in 0..10 {
+        let sets = [
+            format!("fault.0.at={}ms", 930 * nth),
+            format!("fault.0.for={}ms", 10_000 - 930 * nth),
+            "fault.1.kind=power-loss".to_string(),
+        ];
+        let (writes, _) = audited("metastore/asynchronous-failover", &sets);
+        let (silent, end, edge) =
+            (at_ms(20_000 + 930 * nth), at_ms(30_000), SimDuration::from_millis(50));
+        let is_edge =
+            |at: SimTime| [silent, end].iter().any(|from| *from <= at && at < *from + edge);
+        for (at, _, present) in writes.iter().filter(|(at, ..)| !is_edge(*at)) {
+            assert_eq!(*present, !(silent..end).contains(at), "{at}, silent from {silent}");
+        }
+        assert!(writes.iter().any(|(.., present)| !present), "silent from {silent}");
+    }
+}
+
+/// The line is cut at ten moments of the writers' cycle. From then on both give the same numbers:
+/// of the n-th files of the two the earlier one is lost.
+#[test]
+fn dual_ingest_loses_the_earlier_of_two_files_with_one_name() {
+    for nth in 0..10 {
+        let (writes, _) = audited("dual-ingest/last-writer-wins", &[format!("fault.0.at={nth}s")]);
+        let (cut, heal) = (at_ms(60_000 + 1_000 * nth), at_ms(660_000 + 1_000 * nth));
+        // A file takes a moment to reach the other site; those from before are at both.
+        let crossing = SimDuration::from_millis(300);
+        let (before, apart): (Vec<&Write>, Vec<&Write>) =
+            writes.iter().filter(|(at, ..)| *at < heal).partition(|(at, ..)| *at + crossing < cut);
+        assert!(before.iter().all(|(.., present)| *present), "cut at {cut}: {before:?}");
+        let (one, other): (Vec<&Write>, Vec<&Write>) =
+            apart.iter().copied().partition(|write| write.1 == apart[0].1);
+        assert!(59 <= one.len().min(other.len()), "cut at {cut}");
+        for (one, other) in one.into_iter().zip(other) {
+            assert_eq!((one.2, other.2), (other.0 < one.0, one.0 < other.0), "{one:?} {other:?}");
+        }
+    }
+}
+
+/// An HA pair loses everything at ten moments of its log's cycle. What was acknowledged before the
+/// last roll that a round of the backup had followed is found, and nothing after it.
+#[test]
+fn a_backup_of_edits_loses_the_segments_that_it_has_not_fetched() {
+    for nth in 0..10 {
+        let after = 840 + 12 * nth;
+        let sets = [0, 1].map(|fault| format!("fault.{fault}.at={after}s"));
+        // Who tails the open segment makes images that end within one.
+        let tails = format!("config.hdfs.dfs.ha.tail-edits.in-progress={}", nth % 2 == 1);
+        let sets = [&sets[..], &[format!("fault.2.at={}s", after + 300), tails]].concat();
+        let (writes, watched) = audited("ha-pair-restored-from-offsite", &sets);
+        let wiped = at_ms(1_000 * (60 + after));
+        let (mut logged, mut shipped) = (BTreeMap::new(), None);
+        let case = Case::load("ha-pair-restored-from-offsite", &[]).expect("a committed scenario");
+        let backup = case.open(3, Watch::default()).world().process_named("backup1");
+        for entry in watched.history.iter().filter(|entry| entry.at < wiped) {
+            match Fact::read(&entry.note) {
+                Some(Fact::Acknowledged { position, .. }) => {
+                    logged.insert(position, entry.at);
+                }
+                Some(Fact::CopyShipped { position, .. }) if Some(entry.by) == backup => {
+                    shipped = shipped.max(Some(position));
+                }
+                Some(_) | None => {}
+            }
+        }
+        let copy = logged.range(..=shipped.expect("a copy")).next_back().map(|(_, at)| *at);
+        let copy = copy.expect("an edit");
+        // A roll each two minutes and a little, a round each half a minute.
+        assert!(wiped.since(copy) < SimDuration::from_secs(155), "{copy} and {wiped}");
+        for (at, _, present) in writes {
+            let is_edge = copy < at && at < copy + SimDuration::from_millis(50);
+            assert!(is_edge || present != (copy..wiped).contains(&at), "{at}, copy of {copy}");
         }
     }
 }

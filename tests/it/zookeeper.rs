@@ -65,6 +65,7 @@ impl Stage {
             let workload = ZkWorkload {
                 servers: servers.iter().map(|server| (*server, CLIENT_PORT)).collect(),
                 session_timeout: *session_timeout,
+                shared_prefix: "/shared".to_string(),
                 tasks: tasks.clone(),
                 write: WRITE,
                 read: READ,

@@ -18,6 +18,7 @@ pub struct Leg {
     events: u64,
     given_up: u64,
     unchecked: u64,
+    unaudited: u64,
     simulated: SimDuration,
     features: usize,
     /// Properties only.
@@ -31,7 +32,8 @@ pub struct Leg {
 impl Leg {
     /// Of a search.
     pub fn of(searched: &Searched) -> Leg {
-        let Searched { runs, events, given_up, unchecked, simulated, features, .. } = *searched;
+        let Searched { runs, events, given_up, unchecked, unaudited, simulated, features, .. } =
+            *searched;
         let owned = |(name, count): (&&str, &u64)| ((*name).to_string(), *count);
         let hit = |(hit, count): (&Hit, &u64)| {
             (hit.kind.to_string(), hit.after.map(str::to_string), hit.first, *count)
@@ -46,6 +48,7 @@ impl Leg {
             events,
             given_up,
             unchecked,
+            unaudited,
             simulated,
             features,
             found,
@@ -79,6 +82,7 @@ impl Searched {
         self.events += leg.events;
         self.given_up += leg.given_up;
         self.unchecked += leg.unchecked;
+        self.unaudited += leg.unaudited;
         self.simulated = self.simulated.saturating_add(leg.simulated);
         self.features = self.features.max(leg.features);
         for (sums, more) in [

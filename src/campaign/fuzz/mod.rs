@@ -107,6 +107,8 @@ pub struct Searched {
     pub circling: Vec<Circling>,
     /// Runs in which a checker gave up.
     pub unchecked: u64,
+    /// Runs in which acknowledged writes were not read back: their clients had died, say.
+    pub unaudited: u64,
     /// Simulated time in them.
     pub simulated: SimDuration,
     /// Different features of behaviour; of several legs, the most that one saw.
@@ -313,6 +315,8 @@ impl Search<'_> {
         searched.given_up += u64::from(judged.given_up);
         let gave_up = |gap: &Gap| matches!(gap, Gap::CheckerGaveUp { .. });
         searched.unchecked += u64::from(judged.gaps.iter().any(gave_up));
+        let unread = |gap: &Gap| matches!(gap, Gap::AuditIncomplete { .. });
+        searched.unaudited += u64::from(judged.gaps.iter().any(unread));
         searched.simulated += judged.ended_at.since(zero);
         for hit in judged.behaviour.hits() {
             *searched.hits.entry(*hit).or_default() += 1;

@@ -42,6 +42,9 @@ use crate::systems::Registry;
 /// watched for 25 minutes at least, so that what never comes back is seen. The plan of a run that
 /// panics is written likewise, as it is; and under given-up/ those of runs that were ended for too
 /// many events, the first sixteen of each leg: `hadr replay` follows them to their ends.
+///
+/// Never drawn: disks that lie or are corrupted, old copies restored, typos, duplicated packets,
+/// drifting clocks, surges. Write these into the scenario: a search goes on from its faults.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]

@@ -13,7 +13,6 @@ use serde_json::{Value, json};
 use super::super::common::{complain, write_file};
 use super::super::{Failure, compare::models, files::Disk};
 use super::design::{Design, Manner};
-use crate::campaign::finding::Workbench;
 use crate::campaign::pool::Pool;
 use crate::report::plants_table::{Hunt, Row, table};
 use crate::scenario::FileReader;
@@ -74,27 +73,13 @@ fn read(file: &Path) -> BTreeMap<String, Value> {
     serde_json::from_slice(&text).unwrap_or_default()
 }
 
-fn hunt(design: &mut Design, how: Manner, pool: &Pool<'_>) -> Result<Value, Failure> {
-    let (mut runs, mut events) = (0, 0);
-    while runs < how.runs {
-        let rest = Manner { root: how.root.wrapping_add(runs << 8), runs: how.runs - runs, ..how };
-        let searched = design.search(rest, pool)?;
-        let Some(found) = searched.found.first() else { break };
-        let shrunk = design.shrink(found, pool)?;
-        let plants = std::mem::take(&mut design.plants);
-        let honest =
-            Workbench::new(&|sets: &[String]| design.warm(sets, found.seed)).judge(&shrunk.case);
-        design.plants = plants;
-        if honest.is_none_or(|judged| judged.violations.is_empty()) {
-            return Ok(json!({
-                "runs": runs + found.run,
-                "events": events + found.events,
-                "property": found.violation.property,
-                "faults": shrunk.case.plan.len(),
-            }));
-        }
-        // The same breaks without the plant: another search has the runs that are left.
-        (runs, events) = (runs + searched.runs, events + searched.events);
-    }
-    Ok(json!({ "runs": how.runs }))
+fn hunt(design: &Design, how: Manner, pool: &Pool<'_>) -> Result<Value, Failure> {
+    let searched = design.search(how, pool)?;
+    let Some(found) = searched.found.first() else { return Ok(json!({ "runs": how.runs })) };
+    Ok(json!({
+        "runs": found.run,
+        "events": found.events,
+        "property": found.violation.property,
+        "faults": design.shrink(found, pool)?.case.plan.len(),
+    }))
 }

@@ -44,8 +44,11 @@ impl Design {
     /// The smallest case that breaks the same property.
     pub(super) fn shrink(&self, found: &Found, pool: &Pool<'_>) -> Result<Shrunk, Failure> {
         let warm = |sets: &[String]| self.warm(sets, found.seed);
-        let shrunk =
-            Workbench::new(&warm).shrink(found.plan.clone(), found.violation.property, pool);
+        let unplanted = Design { plants: Vec::new(), ..self.clone() };
+        let honest = |sets: &[String]| unplanted.warm(sets, found.seed);
+        let honest = (!self.plants.is_empty()).then(|| Workbench::new(&honest));
+        let (plan, property) = (found.plan.clone(), found.violation.property);
+        let shrunk = Workbench::new(&warm).shrink(plan, property, honest.as_ref(), pool);
         shrunk.map_err(|panicked| Failure::of_run(&panicked, self.reproduce.clone()))
     }
 

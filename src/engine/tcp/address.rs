@@ -111,6 +111,7 @@ impl Core {
             }
             // The old holder's end stays where it is, and nobody hears it any more.
             self.drop_stalled(slot, 1);
+            self.was_led(slot, self.published(address));
             let connection = &mut self.conns[slot];
             (connection.processes[1], connection.open[1]) = (holder.process, false);
             connection.streams[1].gone = false;

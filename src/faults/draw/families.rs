@@ -83,7 +83,7 @@ impl Drawer<'_> {
         let of = match self.below(6) {
             // One switch, one power line, one full volume: what a quorum does not help against.
             0 if takes_many => self.role(),
-            1 if family == Family::PowerLoss => Group::Everything,
+            1 if family == Family::PowerLoss => Group::Servers,
             _ => self.target(),
         };
         let ms = SimDuration::from_millis;

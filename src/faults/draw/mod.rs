@@ -164,7 +164,13 @@ impl<'a> Drawer<'a> {
             0 if 1 < plan.len() => drop(plan.remove(at)),
             0 | 1 => plan.push(self.relate(fresh, &plan[at], &plan)),
             // Whoever sets it off, or passes a mark, is no target for another trigger.
-            2 if matches!(plan[at].target.of, Group::Actor | Group::Everything) => plan[at] = fresh,
+            2 if matches!(
+                plan[at].target.of,
+                Group::Actor | Group::Everything | Group::Servers
+            ) =>
+            {
+                plan[at] = fresh
+            }
             2 => plan[at].when = self.when(&plan[at].kind.clone(), (from, window)),
             3 if matches!(plan[at].until, End::After(_) | End::On(_)) => {
                 plan[at].until = self.end(&plan[at].kind.clone(), (from, window));

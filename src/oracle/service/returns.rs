@@ -1,11 +1,12 @@
 //! Returns: a service comes back within the grace that follows the last heal.
 //!
-//! Here: per service the first request served that was invoked after the heal.
+//! Here: per service and group the first request served that was invoked after the heal.
 //! Never here: which faults are expected to heal (the runner says when all have).
 //! Modelled on: TigerBeetle's liveness mode; Jepsen's final phase.
 
 use std::collections::BTreeMap;
 
+use crate::engine::id::ProcessId;
 use crate::engine::note::Stamped;
 use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimTime;
@@ -21,15 +22,17 @@ pub const PROPERTY: Property = Property {
 
 #[derive(Clone, Debug, Default)]
 struct Service {
+    /// The first of these clients.
+    client: ProcessId,
     since: SmallMap<OpId, SimTime>,
     returned: bool,
 }
 
-/// Requests under way, by service.
+/// Requests under way, by service and group: one cluster does not answer for another.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Returns {
     healed: Option<SimTime>,
-    services: BTreeMap<ServiceName, Service>,
+    services: BTreeMap<(ServiceName, usize), Service>,
 }
 
 impl Checker for Returns {
@@ -37,19 +40,23 @@ impl Checker for Returns {
         &[kind::INVOKED, kind::ENDED, kind::HEALED]
     }
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
+    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
+        let group = findings.names.groups.get(entry.by.index()).copied().unwrap_or_default();
         if *fact == Fact::Healed {
             self.healed = Some(entry.at);
             self.services.values_mut().for_each(|service| service.returned = false);
         }
         if let Fact::Invoked { service, op, .. } = *fact {
-            let service = self.services.entry(service).or_default();
+            let service = self
+                .services
+                .entry((service, group))
+                .or_insert_with(|| Service { client: entry.by, ..Service::default() });
             if !service.returned {
                 service.since.insert(op, entry.at);
             }
         }
         if let Fact::Ended { service, op, outcome } = *fact {
-            let Some(service) = self.services.get_mut(&service) else { return };
+            let Some(service) = self.services.get_mut(&(service, group)) else { return };
             let Some(invoked) = service.since.remove(&op) else { return };
             let Some(healed) = self.healed else { return };
             let in_time = healed <= invoked && entry.at <= healed + GRACE;
@@ -63,11 +70,15 @@ impl Checker for Returns {
     fn finish(&mut self, end: SimTime, findings: &mut Findings) {
         let Some(healed) = self.healed else { return };
         let by = healed + GRACE;
-        for (name, service) in &self.services {
+        for ((name, _), service) in &self.services {
             if service.returned {
                 continue;
             }
-            let name = findings.names.service(*name).to_owned();
+            let groups = self.services.keys().filter(|(of, _)| of == name).count();
+            let mut name = findings.names.service(*name).to_owned();
+            if 1 < groups {
+                name = format!("{name} of {}'s group", findings.names.process(service.client));
+            }
             if end < by {
                 let what = format!("{name}: the run ended before its grace to come back was over");
                 findings.gaps.push(Gap::Unseen { what });
@@ -82,7 +93,6 @@ impl Checker for Returns {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::id::ProcessId;
     use crate::history::ContentHash;
     use crate::oracle::judge;
 

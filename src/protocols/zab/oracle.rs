@@ -15,7 +15,7 @@ pub struct Oracle {
 
 impl Oracle {
     /// Of a server that starts, as one of so many voters.
-    pub fn new(says_yes: bool, voters: usize) -> Oracle {
+    pub const fn new(says_yes: bool, voters: usize) -> Oracle {
         Oracle { says_yes, voters, is_needed: true }
     }
 

@@ -49,6 +49,7 @@ const fn hold_of(kind: &Kind) -> Option<Hold> {
         | Kind::Impair { .. }
         | Kind::Intercept { .. }
         | Kind::Slow { .. }
+        | Kind::Surge { .. }
         | Kind::Restart { .. }
         | Kind::ClockJump { .. }
         | Kind::ClockDrift { .. }
@@ -132,6 +133,13 @@ impl Injuries {
             Kind::Partition(shape) => return self.part(index, (shape, hosts), world, targets),
             Kind::Intercept { .. } => self.lie_in_wait(index, processes, world, targets),
             Kind::Slow { device, .. } => self.set_pace(device, hosts, Some(index), world),
+            Kind::Surge { .. } => {
+                let mut users = targets.population.all().iter().filter(|one| one.load.is_some());
+                if !users.any(|user| hosts.contains(&world.host_of(user.process))) {
+                    return Err(Unstruck::NoUsers);
+                }
+                self.set_demand(hosts, Some(index), world);
+            }
             Kind::ClockDrift { .. } => self.set_drift(hosts, Some(index), world),
             Kind::DiskStall => on_disks(hosts, world, |world, at| world.stall_disk(at, true)),
             Kind::DiskFull => on_disks(hosts, world, |world, at| world.fill_disk(at, true)),
@@ -145,7 +153,10 @@ impl Injuries {
             Kind::Admin { command, arguments } => {
                 let spec = targets.registry.commands().find(|spec| spec.name == command);
                 let given = spec.map(|spec| {
-                    let hears = |one: &&Placed| !spec.aimed || processes.contains(&one.process);
+                    if !spec.aimed {
+                        return (spec.give)(world, targets.population, &arguments);
+                    }
+                    let hears = |one: &&Placed| processes.contains(&one.process);
                     let hearers = targets.population.all().iter().filter(hears).cloned();
                     (spec.give)(world, &Population::new(hearers.collect()), &arguments)
                 });
@@ -184,6 +195,9 @@ impl Injuries {
         let kind = &self.states[index].fault.kind;
         if let Kind::Slow { device, .. } = kind {
             return self.set_pace(*device, &found.hosts, None, world);
+        }
+        if let Kind::Surge { .. } = kind {
+            return self.set_demand(&found.hosts, None, world);
         }
         if let Kind::ClockDrift { .. } = kind {
             return self.set_drift(&found.hosts, None, world);

@@ -1,4 +1,4 @@
-//! Pace: how fast a host's cores, disks and clocks run while faults last.
+//! Pace: how fast a host's cores, disks, clocks and users are while faults last.
 //!
 //! Here: what several faults on one host make of it.
 //! Never here: what takes how long (`engine::host`, `engine::disk`).
@@ -49,6 +49,18 @@ impl Injuries {
                 Device::Cpu => world.slow_cores(*host, pace),
                 Device::Disk => on_disks(&[*host], world, |world, at| world.slow_disk(at, pace)),
             }
+        }
+    }
+
+    /// Users call as often as the greatest of them makes them.
+    pub(super) fn set_demand(&self, hosts: &[HostId], new: Option<usize>, world: &mut World) {
+        let now = world.now();
+        for host in hosts {
+            let surge = |(kind, _): (&Kind, SimTime)| {
+                if let Kind::Surge { times } = kind { Some(*times) } else { None }
+            };
+            let times = self.lasting(*host, new, now).filter_map(surge).max();
+            world.hurry_users(*host, times.unwrap_or(1));
         }
     }
 

@@ -144,7 +144,7 @@ impl HdfsClient {
     fn await_arrival(&mut self, mean_gap: SimDuration, ctx: &mut Ctx<'_>) {
         let word = ctx.dice(ARRIVAL, self.arrivals).first();
         self.arrivals += 1;
-        ctx.arm(exponential(mean_gap, word), Tag::new(NEXT));
+        ctx.arm(exponential(ctx.think_time(mean_gap), word), Tag::new(NEXT));
     }
 
     fn make_canary(&mut self, ctx: &mut Ctx<'_>) {
@@ -285,7 +285,7 @@ impl HdfsClient {
     fn think(&self, thread: u32, began: Monotonic, ctx: &mut Ctx<'_>) {
         if let Arrival::Closed { pace } = self.load.arrival {
             let took = SimDuration::from_millis(ctx.now().monotonic.since(began).as_millis());
-            ctx.arm(pace.saturating_sub(took), Tag::with(NEXT, thread.into()));
+            ctx.arm(ctx.think_time(pace).saturating_sub(took), Tag::with(NEXT, thread.into()));
         }
     }
 

@@ -31,6 +31,8 @@ pub struct ClientLoad {
     pub writes: bool,
     /// Whether they change files that all clients share, whatever `mix` says.
     pub shared: bool,
+    /// Tells the shared files of its nameservice from those of others.
+    pub namespace: u64,
     /// What they do, and how often; at least one with a weight above zero.
     pub mix: Vec<(Operation, u32)>,
     /// When they begin; the mean gap of an open load is this process's.
@@ -176,8 +178,9 @@ mod tests {
         let mix = vec![(Operation::Create, 0), (Operation::Mkdirs, 3), (Operation::Create, 1)];
         let arrival = Arrival::Closed { pace: crate::engine::time::SimDuration::ZERO };
         let service = ServiceName(0);
-        let (threads, fresh, shared) = (1, false, false);
-        let load = ClientLoad { service, writes: true, shared, mix, arrival, threads, fresh };
+        let (threads, fresh, shared, namespace) = (1, false, false, 0);
+        let load =
+            ClientLoad { service, writes: true, shared, namespace, mix, arrival, threads, fresh };
         let quarters = [0, 1, 2, 3].map(|quarter| load.operation(quarter << 62));
         assert_eq!(quarters[..3], [Operation::Mkdirs; 3]);
         assert_eq!(quarters[3], Operation::Create);

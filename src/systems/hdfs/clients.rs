@@ -19,6 +19,7 @@ use super::restore::RESTORED;
 use super::snapshot_policy::SnapshotPolicy;
 use super::streams::{DfsClient, StreamOptions};
 use crate::clients::hadoop_ipc::ServerAddress;
+use crate::engine::dice::entity;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Process;
 use crate::engine::world::World;
@@ -389,6 +390,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         service,
         writes: spec.writes,
         shared: spec.name == SHARED,
+        namespace: group.map_or(0, entity),
         mix,
         arrival,
         threads: load.threads,

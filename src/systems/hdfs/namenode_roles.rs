@@ -74,7 +74,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "an operator's job that copies the newest image away",
+        meaning: "an operator's job that copies the newest image away, and perhaps the edits",
         build: backup,
     },
 ];

@@ -342,7 +342,7 @@ impl SecondaryNameNode {
 }
 
 /// The image with the edits that follow it. `None`: they do not fit.
-fn merged(image: &Image, edits: &[Edit]) -> Option<Image> {
+pub(super) fn merged(image: &Image, edits: &[Edit]) -> Option<Image> {
     let mut merged = image.clone();
     for edit in edits.iter().filter(|edit| image.txid < edit.txid) {
         let fits = match edit.op {

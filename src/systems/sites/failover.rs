@@ -10,18 +10,19 @@ use std::sync::Arc;
 use super::errands::Errands;
 use super::opinions::Opinions;
 use super::people::{People, Task};
+use super::switch::{Site, Switch};
 use super::system::{
     ANSWERED, CALLED, DECIDED, LEADS, MOVED, PAGED, RETURNED, RETURNS, STANDS_DOWN, SitesAdmin,
 };
 use super::watch::Watch;
 use super::way_back::WayBack;
-use crate::clients::hadoop_ipc::{CallPolicy, ServerAddress};
+use crate::clients::hadoop_ipc::CallPolicy;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
-use crate::history::{Fact, ResourceName};
+use crate::history::Fact;
 use crate::systems::proxy::api::StatsCommand;
 use crate::systems::rdbms::api::{MYSQL_PORT, MySql, Packet, Statement};
 
@@ -52,30 +53,13 @@ impl Record for Place {
     }
 }
 
-/// One of the sites that can serve.
-#[derive(Clone, Debug)]
-pub(super) struct Site {
-    /// Its NameNodes, where controllers call them.
-    pub(super) namenodes: Vec<ServerAddress>,
-    /// Whom each name leads to that applications use, while they are served here.
-    pub(super) names: Vec<(ProcessId, ProcessId)>,
-    /// Balancers on the way, which are closed when they leave, unless others need them.
-    pub(super) doors: Vec<ProcessId>,
-    /// Whether other users are at home there.
-    pub(super) has_own_users: bool,
-    /// Jobs that copy to it what another site has.
-    pub(super) copies: Vec<ProcessId>,
-}
-
 /// What is settled beforehand.
 #[derive(Clone, Debug)]
 pub(super) struct Plan {
-    /// What its users are led to.
-    pub(super) resource: ResourceName,
+    pub(super) switch: Switch,
     pub(super) sites: Vec<Site>,
     /// Who has to agree that one does not serve: one of them; nobody if there are none.
     pub(super) others: Vec<ProcessId>,
-    pub(super) name_ttl: SimDuration,
     /// All database servers.
     pub(super) databases: Vec<ProcessId>,
     /// The first primary among them.
@@ -122,7 +106,7 @@ pub(super) struct SiteFailover {
 impl SiteFailover {
     pub(super) fn new(plan: Plan, people: Option<People>) -> SiteFailover {
         SiteFailover {
-            watch: Watch::new(plan.policy),
+            watch: Watch::new(plan.policy, 0),
             opinions: Opinions::of(plan.others.clone()),
             way_back: plan.home.map(|home| WayBack::new(&plan.databases, home)),
             plan: Arc::new(plan),
@@ -256,11 +240,8 @@ impl SiteFailover {
     }
 
     fn lead_names(&self, site: usize, ctx: &mut Ctx<'_>) {
-        for (name, to) in self.plan.sites.get(site).iter().flat_map(|site| &site.names) {
-            ctx.publish(*name, *to, self.plan.name_ttl);
-        }
-        if let Some(first) = self.plan.sites.get(site).and_then(|site| site.namenodes.first()) {
-            ctx.note(Fact::Led { resource: self.plan.resource, to: first.process });
+        if let Some(site) = self.plan.sites.get(site) {
+            self.plan.switch.lead_to(site, ctx);
         }
     }
 

@@ -113,4 +113,29 @@ key_table! {
         sweep: (s(1), s(3_600)),
         mechanism: "sites/names",
     }
+    /// How many hosts of a hundred keep a name for longer than its TTL.
+    STALE_HOSTS: u64 {
+        name: "hadr.site-failover.stale-hosts",
+        unit: Plain,
+        stock: &[(PLAIN, 0)],
+        sweep: (0, 100),
+        mechanism: "sites/names",
+    }
+    /// How long those keep it: an assumption; seconds.
+    STALE_TTL: SimDuration {
+        name: "hadr.site-failover.stale-ttl",
+        unit: Secs,
+        stock: &[(PLAIN, s(1_800))],
+        sweep: (s(60), s(7_200)),
+        mechanism: "sites/names",
+    }
+    /// Whether the names stay and their addresses go to the other site (a VIP), so that no copy of
+    /// a name is ever wrong.
+    MOVES_ADDRESSES: bool {
+        name: "hadr.site-failover.moves-addresses",
+        unit: Plain,
+        stock: &[(PLAIN, false)],
+        sweep: (false, true),
+        mechanism: "sites/names",
+    }
 }

@@ -4,10 +4,12 @@
 //! Never here: behaviour.
 //! Modelled on: DESIGN, Registry.
 
-use super::failover::{Plan, Site, SiteFailover};
+use super::failover::{Plan, SiteFailover};
+use super::gslb::Gslb;
 use super::impala_operations::{self, ImpalaOperations};
 use super::keys::{self, PLAIN};
 use super::people::People;
+use super::switch::{Site, Switch};
 use super::systemctl::Systemctl;
 use crate::clients::hadoop_ipc::{CallPolicy, ServerAddress};
 use crate::engine::id::ProcessId;
@@ -21,6 +23,7 @@ use crate::systems::{
 };
 
 const ROLE: &str = "site-failover";
+const GSLB: &str = "gslb";
 const NAMENODE: &str = "namenode";
 const DATABASE: &str = "database";
 
@@ -37,7 +40,7 @@ const IMPALA_OPERATIONS: &str = "impala-operations";
 const SYSTEMCTL: &str = "systemctl";
 const CATALOGD: &str = "catalogd";
 
-const ROLES: [RoleSpec; 3] = [
+const ROLES: [RoleSpec; 4] = [
     RoleSpec {
         name: ROLE,
         short: "operations",
@@ -47,6 +50,16 @@ const ROLES: [RoleSpec; 3] = [
         grouped: true,
         meaning: "people or a rule that take the applications of its group to another site",
         build: failover,
+    },
+    RoleSpec {
+        name: GSLB,
+        short: GSLB,
+        beside: None,
+        family: "sites",
+        client: None,
+        grouped: true,
+        meaning: "leads the names of its group to the first site that is healthy, and back",
+        build: gslb,
     },
     RoleSpec {
         name: IMPALA_OPERATIONS,
@@ -191,7 +204,7 @@ const RETURN: CommandSpec = CommandSpec {
 /// Failover to another site.
 pub const SYSTEM: System = System {
     name: "sites",
-    model_version: 3,
+    model_version: 4,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -253,12 +266,14 @@ fn systemctl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>,
     Ok(Box::new(Systemctl::new((own.process, CATALOG_SERVICE_PORT))))
 }
 
-fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+fn listed(text: &str) -> Vec<String> {
+    let names = text.split(',').map(str::trim).filter(|name| !name.is_empty());
+    names.map(str::to_string).collect()
+}
+
+/// How it leads the users of its group, and where to.
+fn ways(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), String> {
     let (population, config) = (build.population, &placed.config);
-    let listed = |text: &str| -> Vec<String> {
-        let names = text.split(',').map(str::trim).filter(|name| !name.is_empty());
-        names.map(str::to_string).collect()
-    };
     let mut sites = Vec::new();
     for nameservice in listed(&config.get(keys::NAMESERVICES)) {
         let of = |role| population.of_group(role, Some(&nameservice)).map(|one| one.process);
@@ -278,12 +293,36 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
             names.map(|name| name.process).zip(led_to.into_iter().cycle()).collect::<Vec<_>>()
         });
         let (doors, copies) = (of(DOOR).collect(), of("distcp").chain(of("kudu-backup")).collect());
-        let mut others = population.of_role(ROLE).filter(|other| other.group != placed.group);
+        let leaders = population.of_role(ROLE).chain(population.of_role(GSLB));
+        let mut others = leaders.filter(|other| other.group != placed.group);
         let home =
             |other: &Placed| listed(&other.config.get(keys::NAMESERVICES)).into_iter().next();
         let has_own_users = others.any(|other| home(other).as_ref() == Some(&nameservice));
         sites.push(Site { names: names.collect(), doors, has_own_users, copies, namenodes });
     }
+    let switch = Switch::read(config, site_of(build, placed.group.as_deref()));
+    Ok((switch.map_err(|why| format!("{}: {why}", placed.name))?, sites))
+}
+
+/// How it calls NameNodes.
+fn policy(build: &Build<'_>, placed: &Placed) -> Result<CallPolicy, String> {
+    let first = build.population.of_role(NAMENODE).next();
+    let policy = first.map(|one| CallPolicy::generic(&one.config));
+    policy.ok_or_else(|| format!("{}: no NameNode to watch", placed.name))
+}
+
+fn gslb(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let (ways, config) = (ways(build, placed)?, &placed.config);
+    if ways.1.is_empty() {
+        return Err(format!("{}: {} names no site", placed.name, keys::NAMESERVICES.name));
+    }
+    let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
+    Ok(Box::new(Gslb::new(ways, policy(build, placed)?, interval, threshold.max(1))))
+}
+
+fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let (population, config) = (build.population, &placed.config);
+    let (switch, sites) = ways(build, placed)?;
     let database = |name: &String| -> Result<ProcessId, String> {
         let found = population.named(name).filter(|placed| placed.role == DATABASE);
         let found = found.map(|placed| placed.process);
@@ -298,22 +337,20 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         let key = keys::SECOND_OPINION.name;
         return Err(format!("{}: {key} needs another {ROLE} of its group", placed.name));
     }
-    let policy = population.of_role(NAMENODE).next().map(|one| CallPolicy::generic(&one.config));
     let promoted: Vec<ProcessId> = promoted.iter().map(database).collect::<Result<_, _>>()?;
     let all = || population.of_role(DATABASE).map(|server| server.process);
     let databases: Vec<ProcessId> = if promoted.is_empty() { Vec::new() } else { all().collect() };
     let plan = Plan {
-        resource: site_of(build, placed.group.as_deref()),
+        switch,
         sites,
         others,
-        name_ttl: config.get(keys::NAME_TTL),
         home: databases.iter().copied().find(|server| !promoted.contains(server)),
         databases,
         promoted,
         interval: config.get(keys::CHECK_INTERVAL),
         threshold: config.get(keys::THRESHOLD).max(1),
         preparations: config.get(keys::PREPARATIONS),
-        policy: policy.ok_or_else(|| format!("{}: no NameNode to watch", placed.name))?,
+        policy: policy(build, placed)?,
     };
     Ok(Box::new(SiteFailover::new(plan, People::read(config))))
 }

@@ -4,6 +4,7 @@
 //! Never here: what follows from it.
 //! Modelled on: `hdfs haadmin -getAllServiceState`, `SELECT @@read_only` under a scheduler.
 
+use crate::clients::hadoop_ipc::client::TAG_KINDS;
 use crate::clients::hadoop_ipc::{
     CallOutcome, CallPolicy, ConnectionKey, IpcClient, ServerAddress,
 };
@@ -36,10 +37,11 @@ pub(super) struct Watch {
 }
 
 impl Watch {
-    pub(super) const fn new(policy: CallPolicy) -> Watch {
+    /// The `nth` of its process: each has timers of its own.
+    pub(super) const fn new(policy: CallPolicy, nth: u32) -> Watch {
         Watch {
             policy,
-            calls: IpcClient::new(CALLS),
+            calls: IpcClient::new(CALLS + nth * TAG_KINDS),
             sessions: Vec::new(),
             answered: [Vec::new(), Vec::new()],
             seen: [false; 2],

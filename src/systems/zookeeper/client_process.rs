@@ -9,6 +9,7 @@ mod brief;
 mod shared;
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use super::api::{
     AUDIT_ENDED, CONNECTED, DISCONNECTED, EPHEMERAL_GONE, EPHEMERAL_OWNED, EXPIRED, WatchKind,
@@ -82,6 +83,8 @@ pub struct ZkWorkload {
     pub servers: Vec<(ProcessId, Port)>,
     /// Wished session time-out.
     pub session_timeout: SimDuration,
+    /// What the paths of shared nodes begin with: no other ensemble has these.
+    pub shared_prefix: String,
     /// One session each.
     pub tasks: Vec<Task>,
     /// `zk-write`: what writers call.
@@ -142,6 +145,7 @@ pub struct ZkWorkloadClient {
     write: ServiceName,
     read: ServiceName,
     shared: ServiceName,
+    shared_prefix: Arc<str>,
     session: ServiceName,
     /// Number of the next operation.
     count: u64,
@@ -250,6 +254,7 @@ impl ZkWorkloadClient {
             write: workload.write,
             read: workload.read,
             shared: workload.shared,
+            shared_prefix: workload.shared_prefix.as_str().into(),
             session: workload.session,
             count: 0,
             stopped: false,
@@ -511,7 +516,8 @@ fn note(name: NoteName, fields: [u64; 4], ctx: &mut Ctx<'_>) {
 
 /// Weather: nothing that a server does shifts an arrival.
 fn arrival(mean: SimDuration, session: usize, count: u64, ctx: &Ctx<'_>) -> SimDuration {
-    exponential(mean, ctx.dice(ARRIVAL, (session as u64) << COUNT_BITS | count).first())
+    let word = ctx.dice(ARRIVAL, (session as u64) << COUNT_BITS | count).first();
+    exponential(ctx.think_time(mean), word)
 }
 
 impl Process for ZkWorkloadClient {

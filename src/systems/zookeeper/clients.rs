@@ -144,7 +144,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         other => return Err(format!("{}: a zk-client does not call {other}", placed.name)),
     };
     let tasks = vec![task; load.threads as usize];
-    Ok(workload(build, placed, tasks))
+    workload(build, placed, tasks)
 }
 
 /// An open load is shared by all its sessions.
@@ -162,18 +162,31 @@ fn owner(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Str
     let number = owners.position(|other| other.name == placed.name);
     let owner = number.ok_or("an owner is one of the owners")? as u64;
     let pace = Some(placed.config.get(OWNER_PACE)).filter(|pace| !pace.is_zero());
-    Ok(workload(build, placed, vec![Task::Own { owner, busy: pace.map(Pace::Closed) }]))
+    workload(build, placed, vec![Task::Own { owner, busy: pace.map(Pace::Closed) }])
 }
 
 fn watcher(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let owners = build.population.of_role("zk-owner").count() as u64;
-    Ok(workload(build, placed, vec![Task::Watch((0..owners).collect())]))
+    workload(build, placed, vec![Task::Watch((0..owners).collect())])
 }
 
-fn workload(build: &mut Build<'_>, placed: &Placed, tasks: Vec<Task>) -> Box<dyn Process> {
-    let servers = build.population.of_role(SERVER_ROLE);
+fn workload(
+    build: &mut Build<'_>,
+    placed: &Placed,
+    tasks: Vec<Task>,
+) -> Result<Box<dyn Process>, String> {
+    // Who names no group, where every ensemble has one, calls the first.
+    let population = build.population;
+    let first = population.of_role(SERVER_ROLE).next().and_then(|one| one.group.as_deref());
+    let has_none = placed.group.is_none() && population.serving(SERVER_ROLE, None).is_empty();
+    let group = if has_none { first } else { placed.group.as_deref() };
+    let servers = population.serving(SERVER_ROLE, group);
+    let Some(ensemble) = servers.first().map(|server| server.group.as_deref()) else {
+        return Err(format!("{}: no ZooKeeper server of its group to call", placed.name));
+    };
     let workload = ZkWorkload {
-        servers: servers.map(|server| (server.process, CLIENT_PORT)).collect(),
+        shared_prefix: ensemble.map_or("/shared".to_string(), |name| format!("/shared-{name}")),
+        servers: servers.iter().map(|server| (server.process, CLIENT_PORT)).collect(),
         session_timeout: placed.config.get(CLIENT_SESSION_TIMEOUT),
         tasks,
         write: build.service(WRITE),
@@ -181,7 +194,7 @@ fn workload(build: &mut Build<'_>, placed: &Placed, tasks: Vec<Task>) -> Box<dyn
         shared: build.service(SHARED),
         session: build.service(SESSION),
     };
-    Box::new(ZkWorkloadClient::new(&placed.name, workload))
+    Ok(Box::new(ZkWorkloadClient::new(&placed.name, workload)))
 }
 
 #[cfg(test)]

@@ -360,6 +360,22 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "scenarios/cases/sites/a-rule-leaves-a-site.toml",
     },
     Ablation {
+        of: "sites: moving addresses",
+        dropped: "the address stays where it was",
+        file: "src/systems/sites/switch.rs",
+        at: "«ctx.claim_address(name, to, Claim::Takes);»",
+        instead: "",
+        test: "scenarios/cases/sites/switching/an-address-moves.toml",
+    },
+    Ablation {
+        of: "sites: global balancer",
+        dropped: "a site that was bad once stays so",
+        file: "src/systems/sites/gslb.rs",
+        at: "if «self.threshold <= health.against» {",
+        instead: "!serves && self.threshold <= health.against",
+        test: "scenarios/cases/sites/switching/a-balancer-leads-back.toml",
+    },
+    Ablation {
         of: "sites: restarts of Impala",
         dropped: "nobody is called for two standbys",
         file: "src/systems/sites/impala_operations.rs",

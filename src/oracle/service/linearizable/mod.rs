@@ -18,7 +18,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::{Action, ContentHash, Fact, ObjectName, OpId, Outcome, Role, SharedLog, kind};
+use crate::history::{
+    Action, ContentHash, Fact, ObjectName, OpId, Outcome, ResourceName, Role, SharedLog, kind,
+};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
 /// See the file's first line.
@@ -60,8 +62,8 @@ pub(crate) struct Linearizable {
     count: u64,
     open: BTreeMap<OpId, (ObjectName, Call)>,
     calls: BTreeMap<ObjectName, SharedLog<Call>>,
-    leaders: BTreeSet<ProcessId>,
-    /// When two last led, or still do.
+    leaders: BTreeSet<(ResourceName, ProcessId)>,
+    /// When two last led one thing, or still do.
     torn: Option<u64>,
 }
 
@@ -72,7 +74,8 @@ impl Checker for Linearizable {
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         self.count += 1;
-        if 1 < self.leaders.len() {
+        let led = || self.leaders.iter().map(|(resource, _)| resource);
+        if led().zip(led().skip(1)).any(|(one, next)| one == next) {
             self.torn = Some(self.count);
         }
         if let Fact::Touched { op, object, action, content } = *fact {
@@ -97,10 +100,10 @@ impl Checker for Linearizable {
                 (Action::Write | Action::Create | Action::Delete, Outcome::Unknown) => u64::MAX,
             };
             self.calls.entry(object).or_default().push(Call { ended, ..call });
-        } else if let Fact::RoleClaimed { role: Role::Leader, .. } = *fact {
-            self.leaders.insert(entry.by);
-        } else if let Fact::RoleLost { role: Role::Leader, .. } = *fact {
-            self.leaders.remove(&entry.by);
+        } else if let Fact::RoleClaimed { role: Role::Leader, resource, .. } = *fact {
+            self.leaders.insert((resource, entry.by));
+        } else if let Fact::RoleLost { role: Role::Leader, resource, .. } = *fact {
+            self.leaders.remove(&(resource, entry.by));
         }
     }
 

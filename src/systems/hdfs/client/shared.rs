@@ -18,17 +18,17 @@ const FILES: u64 = 3;
 /// No client process has that number.
 const DIRECTORY: u64 = 1 << 32;
 
-/// A file by its number, and the name that the history has for it.
-fn file(number: u64) -> (FilePath, ObjectName) {
-    let path = FilePath { directory: DIRECTORY, name: number };
-    (path, ObjectName(hash(&number.to_le_bytes())))
-}
-
 impl HdfsClient {
+    /// A file by its number, and the name that the history has for it.
+    fn file(&self, number: u64) -> (FilePath, ObjectName) {
+        let path = FilePath { directory: DIRECTORY, name: number };
+        (path, ObjectName(hash(&number.to_le_bytes()) ^ self.load.namespace))
+    }
+
     /// Makes or removes one of the files.
     pub(super) fn request_on_shared(&self, op: OpId, ctx: &mut Ctx<'_>) -> ClientRequest {
         let drawn = below(ctx.dice(SHARED_OPERATION, op.0).first(), 2 * FILES);
-        let ((path, object), content) = (file(drawn / 2), content_of(op));
+        let ((path, object), content) = (self.file(drawn / 2), content_of(op));
         let (action, request) = if drawn.is_multiple_of(2) {
             (Action::Create, ClientRequest::Create { path, content })
         } else {
@@ -41,7 +41,7 @@ impl HdfsClient {
     /// The load is over and what was acknowledged is there for good: one look at each file.
     pub(super) fn look_at_shared(&mut self, ctx: &mut Ctx<'_>) {
         for number in 0..FILES {
-            let (op, (path, object)) = (self.next_op(ctx), file(number));
+            let (op, (path, object)) = (self.next_op(ctx), self.file(number));
             let (action, content) = (Action::ReadNewest, ContentHash::default());
             ctx.note(Fact::Touched { op, object, action, content });
             let request = ClientRequest::GetFileInfo { path };

@@ -111,7 +111,16 @@ impl Process for NameNode {
 fn writers(threads: u32) -> ClientLoad {
     let arrival = Arrival::Closed { pace: SimDuration::from_millis(50) };
     let mix = vec![(Operation::Mkdirs, 1)];
-    ClientLoad { service: WRITE, writes: true, shared: false, mix, arrival, threads, fresh: false }
+    ClientLoad {
+        service: WRITE,
+        writes: true,
+        shared: false,
+        namespace: 0,
+        mix,
+        arrival,
+        threads,
+        fresh: false,
+    }
 }
 
 fn fresh() -> ClientLoad {

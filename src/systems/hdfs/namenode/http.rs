@@ -100,7 +100,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 }
                 None => answer(Status::NotFound),
             },
-            NnHttpMessage::GetEdits { first, .. } => match local_journal::edits(0, first, ctx) {
+            NnHttpMessage::GetEdits { first, .. } => match local_journal::around(0, first, ctx) {
                 Some(edits) => {
                     let bytes = edits.iter().map(|edit| u64::from(edit.bytes())).sum();
                     let (rate, body) = (self.options.image_rate, NnHttpMessage::EditsBody(edits));

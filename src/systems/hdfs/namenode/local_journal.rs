@@ -77,6 +77,12 @@ pub(crate) fn edits(directory: usize, first: u64, ctx: &Ctx<'_>) -> Option<Arc<[
     Some(records.iter().flat_map(|record| record.edits.iter().copied()).collect())
 }
 
+/// The edits of the finalized segment that holds a transaction: an image may end within one.
+pub(crate) fn around(directory: usize, txid: u64, ctx: &Ctx<'_>) -> Option<Arc<[Edit]>> {
+    let holds = |(first, last): &(u64, u64)| (*first..=*last).contains(&txid);
+    edits(directory, finalized(directory, ctx).into_iter().find(holds)?.0, ctx)
+}
+
 /// With which transaction the newest segment begins, as an operator sees who lists the directory.
 pub(crate) fn newest_segment(world: &World, of: ProcessId) -> Option<u64> {
     let files = [IN_PROGRESS[0], FINALIZED[0]].into_iter().flat_map(|kind| world.files(of, kind));

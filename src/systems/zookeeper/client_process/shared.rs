@@ -69,7 +69,7 @@ impl ZkWorkloadClient {
     pub(super) fn operate_on_shared(&mut self, n: usize, op: OpId, ctx: &mut Ctx<'_>) {
         let drawn = below(ctx.dice(OPERATION, op.0).first(), NODES * ACTIONS.len() as u64);
         let (node, action) = (drawn % NODES, ACTIONS[usize::try_from(drawn / NODES).unwrap_or(0)]);
-        let path = ZnodePath::from(format!("/shared-{node}"));
+        let path = ZnodePath::from(format!("{}-{node}", self.shared_prefix));
         let (object, content) = (ObjectName(name_hash(&path)), content_of(op));
         ctx.note(Fact::Touched { op, object, action, content });
         let call = SharedCall { op, began: ctx.now().monotonic, action, path };
@@ -125,7 +125,7 @@ impl Session {
     pub(super) fn think(&self, n: usize, began: Monotonic, ctx: &mut Ctx<'_>) {
         if let Some(Pace::Closed(period)) = self.pace() {
             let took = SimDuration::from_millis(ctx.now().monotonic.since(began).as_millis());
-            ctx.arm(period.saturating_sub(took), Tag::with(super::NEXT, n as u64));
+            ctx.arm(ctx.think_time(period).saturating_sub(took), Tag::with(super::NEXT, n as u64));
         }
     }
 }

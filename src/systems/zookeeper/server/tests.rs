@@ -63,6 +63,7 @@ impl Stage {
         let workload = ZkWorkload {
             servers: servers.iter().map(|server| (*server, CLIENT_PORT)).collect(),
             session_timeout: SimDuration::from_secs(10),
+            shared_prefix: "/shared".to_string(),
             tasks,
             write: WRITE,
             read: ServiceName(1),
@@ -316,6 +317,7 @@ fn an_ephemeral_node_goes_with_its_session() {
         let watch = ZkWorkload {
             servers: stage.servers.iter().map(|server| (*server, CLIENT_PORT)).collect(),
             session_timeout: SimDuration::from_secs(10),
+            shared_prefix: "/shared".to_string(),
             tasks: vec![Task::Watch(vec![1])],
             write: WRITE,
             read: ServiceName(1),

@@ -356,6 +356,8 @@ metastore = 1
             ("sites", "hadr.site-failover.decision", "5"),
             ("sites", "hadr.site-failover.step", "5"),
             ("sites", "hadr.site-failover.name-ttl", "10"),
+            ("sites", "hadr.site-failover.stale-hosts", "50"),
+            ("sites", "hadr.site-failover.stale-ttl", "20"),
         ],
         load: r#"
 [[workload]]
