@@ -139,11 +139,14 @@ fn oracle(design: &Design<'_>, servers: &[&Placed]) -> Finding {
 }
 
 /// So many more processes of a role, each on a host of its own. `None`: the role is a list, of
-/// clusters say, which one number would replace as a whole.
-pub(super) fn more(design: &Design<'_>, role: &str, count: usize) -> Option<Vec<String>> {
+/// clusters say, which one number would replace as a whole; or its hosts have groups, of which the
+/// new ones would be in none.
+pub(super) fn more(design: &Design<'_>, role: &'static str, count: usize) -> Option<Vec<String>> {
     let counted = design.all_of(role).find_map(|said| said.value.parse::<usize>().ok());
     let is_list = design.all_of(role).any(|said| said.value.is_empty());
-    (!is_list).then(|| vec![format!("topology.roles.{role}={}", counted.unwrap_or(0) + count)])
+    let has_groups = counted.is_none() && design.of_role(role).any(|one| one.group.is_some());
+    (!is_list && !has_groups)
+        .then(|| vec![format!("topology.roles.{role}={}", counted.unwrap_or(0) + count)])
 }
 
 fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
