@@ -114,6 +114,19 @@ impl Population {
         if own.is_empty() { self.of_group(role, None).collect() } else { own }
     }
 
+    /// The same, or else those of the first group: who needs an ensemble must not get two.
+    pub fn serving_or_first<'a>(
+        &'a self,
+        role: &'a str,
+        group: Option<&'a str>,
+    ) -> Vec<&'a Placed> {
+        let serving = self.serving(role, group);
+        match self.of_role(role).next().filter(|_| serving.is_empty()) {
+            Some(first) => self.serving(role, first.group.as_deref()),
+            None => serving,
+        }
+    }
+
     /// One by name.
     pub fn named(&self, name: &str) -> Option<&Placed> {
         self.placed.iter().find(|placed| placed.name == name)

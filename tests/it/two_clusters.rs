@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use hadr::campaign::finding::Workbench;
 use hadr::campaign::shrink;
 use hadr::faults::Group;
-use hadr::runner::Session;
+use hadr::runner::{Session, Watch};
 use hadr::scenario::Vocabulary;
 
 use crate::cli::{Folder, outcome};
@@ -112,4 +112,16 @@ fn a_smaller_design_without_somebody_whom_a_fault_names_is_no_case() {
         Workbench::new(&warm).judge(&shrink::Case { sets, plan: plan.to_vec() }).is_some()
     };
     assert!(is_judged(3, &plan) && is_judged(2, &[]) && !is_judged(2, &plan));
+}
+
+/// Each ensemble would give it to one of them.
+#[test]
+fn patroni_keeps_its_lock_in_one_ensemble() {
+    let both = ENSEMBLES.lines().nth(1).expect("its servers").replace(" = [", "=[");
+    let sets = [&both, "run.horizon=1s", "workload=[]"];
+    let case = Case::load("../architectures/database/postgres-sync", &sets).expect("a scenario");
+    let census = |seed| case.open(seed, Watch { census: true, ..Watch::default() }).finish().census;
+    let calls = (0..4).flat_map(census).filter(|row| row.from.starts_with("patroni"));
+    let called = BTreeSet::from_iter(calls.map(|row| row.to).filter(|to| to.starts_with("zk")));
+    assert!(!called.is_empty() && called.iter().all(|to| &**to <= "zk3"), "{called:?}");
 }

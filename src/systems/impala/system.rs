@@ -316,8 +316,8 @@ fn backup(build: &Build<'_>, placed: &Placed) -> Result<Backup, String> {
         let peer = all.into_iter().find(|other| *other != placed.process);
         return Ok(peer.map_or(Backup::None, Backup::Peer));
     };
-    let servers = build.population.of_role(ZOOKEEPER);
-    let servers: Vec<_> = servers.map(|server| (server.process, ZOOKEEPER_PORT)).collect();
+    let servers = build.population.serving_or_first(ZOOKEEPER, placed.group.as_deref());
+    let servers: Vec<_> = servers.iter().map(|server| (server.process, ZOOKEEPER_PORT)).collect();
     if servers.is_empty() {
         return Err(format!("{}: no ZooKeeper server to keep the list", placed.name));
     }

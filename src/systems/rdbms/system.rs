@@ -439,8 +439,8 @@ fn rules(build: &Build<'_>) -> Rules {
 }
 
 fn patroni(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let zookeeper = build.population.of_role("zookeeper").map(|zk| (zk.process, CLIENT_PORT));
-    let zookeeper: Vec<_> = zookeeper.collect();
+    let zookeeper = build.population.serving_or_first("zookeeper", placed.group.as_deref());
+    let zookeeper: Vec<_> = zookeeper.iter().map(|zk| (zk.process, CLIENT_PORT)).collect();
     if zookeeper.is_empty() {
         return Err(format!("{}: no ZooKeeper to keep its lock in", placed.name));
     }
