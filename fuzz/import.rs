@@ -24,7 +24,7 @@ macro_rules! example {
 }
 
 /// The last ones stand for each other, and are read only when they are the input.
-const EXAMPLE: [(&str, &[u8]); 11] = [
+const EXAMPLE: [(&str, &[u8]); 13] = [
     example!("core-site.xml"),
     example!("hdfs-site.xml"),
     example!("zoo.cfg"),
@@ -36,6 +36,8 @@ const EXAMPLE: [(&str, &[u8]); 11] = [
     ("keepalived.conf", b""),
     ("patroni.yml", b""),
     ("orchestrator.conf.json", b""),
+    ("hadoop.env", b""),
+    ("map.yaml", b""),
 ];
 
 struct Folder<'a>([(&'a str, &'a [u8]); EXAMPLE.len()]);
@@ -61,6 +63,7 @@ fuzz_target!(|bytes: &[u8]| {
         zoo_cfg: Some("zoo.cfg".to_string()),
         hosts: Some("hosts".to_string()),
         hive_site: vec!["hive-site.xml".to_string()],
+        env_file: ["hadoop.env", "map.yaml"].into_iter().filter_map(if_input).collect(),
         my_cnf: vec!["my.cnf".to_string()],
         impala_flags: vec!["impala.flags".to_string()],
         haproxy_cfg: if_input("haproxy.cfg"),

@@ -73,7 +73,8 @@ pub(super) fn to_elect(design: &Design<'_>, servers: &[&Placed]) -> Vec<Need> {
     let groups = voters::groups(design).into_iter().map(|group| {
         group.into_iter().filter_map(|(id, votes)| Some((host_of(id)?, votes))).collect()
     });
-    let groups: Vec<Vec<(usize, u64)>> = groups.collect();
+    // Of another ensemble zoo.cfg says nothing.
+    let groups = Vec::from_iter(groups.filter(|group: &Vec<(usize, u64)>| !group.is_empty()));
     vec![if groups.is_empty() { majority(servers) } else { Need::hierarchy(groups) }]
 }
 
@@ -84,6 +85,8 @@ pub(super) fn met(needs: &[Need], lost: &BTreeSet<usize>) -> bool {
 
 /// Every minimal set of at most three hosts whose loss breaks a need.
 fn minimal(needs: &[Need]) -> Vec<BTreeSet<usize>> {
+    // The hosts of a large quorum would be tried three by three in vain.
+    let needs = &Vec::from_iter(needs.iter().filter(|need| !need.bears(ORDER_MAX)).cloned());
     let hosts: BTreeSet<usize> = needs.iter().flat_map(Need::voters).collect();
     let mut found: Vec<BTreeSet<usize>> = Vec::new();
     let mut sets: Vec<BTreeSet<usize>> = vec![BTreeSet::new()];
@@ -221,10 +224,12 @@ mod tests {
             vec![majority(&[0, 1, 2, 3, 4]), one(&[0, 5])],
             vec![majority(&[0, 1, 2, 3]), one(&[4])],
             vec![heavy, one(&[1, 3])],
+            vec![majority(&[0, 1, 2, 3, 4, 5, 6]), one(&[0, 1])],
+            vec![majority(&[0, 0, 1, 2, 3, 4, 5]), one(&[0, 1, 2, 3])],
         ];
         for needs in cases {
             let found: BTreeSet<_> = minimal(&needs).into_iter().collect();
-            assert_eq!(found, by_brute_force(&needs, 6), "{needs:?}");
+            assert_eq!(found, by_brute_force(&needs, 7), "{needs:?}");
         }
     }
 }

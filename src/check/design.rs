@@ -169,6 +169,14 @@ impl<'a> Design<'a> {
         keys.iter().find_map(|key| self.all_of(key).next())
     }
 
+    /// Where the ZooKeeper servers of a nameservice are named, or else any.
+    pub(super) fn servers_named(&self, service: Option<&Nameservice<'_>>) -> Option<&'a Said> {
+        const QUORUM: &str = "ha.zookeeper.quorum";
+        let own = service.and_then(|service| self.first_of(&[&service.suffixed(QUORUM)]));
+        let of_all = || self.all_of(QUORUM).find(|said| said.key == QUORUM);
+        own.or_else(of_all).or_else(|| self.first_of(&[QUORUM, "server", "zookeeper"]))
+    }
+
     /// Everything that counts under a key, with any suffix.
     pub fn all_of(&self, key: &str) -> impl Iterator<Item = &'a Said> {
         let counted = self.said.iter().filter(|said| said.counts);

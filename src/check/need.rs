@@ -53,6 +53,18 @@ impl Need {
         self.enough <= self.groups.iter().filter(has).count()
     }
 
+    /// Whether it is sure to be met without any so many voters: each group loses its heaviest.
+    pub(super) fn bears(&self, lost: usize) -> bool {
+        let has = |group: &&Group| {
+            let of = |voter| (voter, sum(group.votes.iter().filter(|one| one.0 == voter)));
+            let voters = BTreeSet::from_iter(group.votes.iter().map(|one| one.0));
+            let mut votes = Vec::from_iter(voters.into_iter().map(of));
+            votes.sort_by_key(|(_, votes)| *votes);
+            group.enough <= sum(votes.iter().rev().skip(lost))
+        };
+        self.enough <= self.groups.iter().filter(has).count()
+    }
+
     /// Who has a vote.
     pub(super) fn voters(&self) -> impl Iterator<Item = usize> {
         self.groups.iter().flat_map(|group| group.votes.iter().map(|one| one.0))

@@ -192,7 +192,7 @@ fn election(
     let injury = format!("{kind} {name} loses power, and a minute later the active NameNode dies");
     let load = (Load::Writers(service.name), callers(design, place));
     let drill = Drill::from_rack(&injury, load, &faults, Shows::Outage);
-    let said = design.first_of(&["ha.zookeeper.quorum", "server", "zookeeper"]);
+    let said = design.servers_named(Some(service));
     let finding = Finding::missing(&ELECTION, said).says(
         format!(
             "{run} {at} {kind} {name}. While it is down, a NameNode that fails is not replaced."

@@ -92,15 +92,18 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let services = design.nameservices();
     let mut found: Vec<Finding> =
         services.iter().filter_map(|service| journals(design, service)).collect();
-    match ignored(design).or_else(|| weights(design)) {
-        Some(finding) => found.push(finding),
-        None if !groups(design).is_empty() => {} // heads are not what is counted
-        None => {
-            let ensembles = design.groups(ZOOKEEPER);
-            found.extend(ensembles.iter().filter_map(|(_, all)| servers(design, &services, all)));
-        }
-    }
+    let of_list = ignored(design).or_else(|| weights(design));
+    let counts_heads = of_list.is_none() && groups(design).is_empty();
+    found.extend(of_list);
+    let ensembles = design.groups(ZOOKEEPER).into_iter();
+    let counted = ensembles.filter(|(_, all)| counts_heads || is_apart(design, all[0]));
+    found.extend(counted.filter_map(|(_, all)| servers(design, &services, &all)));
     found
+}
+
+/// Whether it is of an imported ensemble that zoo.cfg does not list: one nameservice's own.
+fn is_apart(design: &Design<'_>, server: &Placed) -> bool {
+    design.origin == Origin::Upstream && server.group.is_some()
 }
 
 /// Whether these servers ask a file where they have no majority: only two do.
@@ -202,9 +205,9 @@ fn servers(
     if count == 0 || (count % 2 == 1 && 1 < count) || !(alone || service.is_some()) {
         return None;
     }
-    let observer =
-        design.all_of("server").find(|said| said.value.to_ascii_lowercase().contains(":observer"));
-    let said = observer.or_else(|| design.first_of(&["ha.zookeeper.quorum", "server", ZOOKEEPER]));
+    let listed = || design.all_of("server").filter(|_| !is_apart(design, servers[0]));
+    let observer = listed().find(|said| said.value.to_ascii_lowercase().contains(":observer"));
+    let said = observer.or_else(|| design.servers_named(service));
     let rule = if count < 3 { &SERVERS_FEW } else { &SERVERS_EVEN };
     let lost = count - count / 2;
     let mut faults: Vec<String> = Vec::new();
@@ -224,7 +227,7 @@ fn servers(
         Drill::new(&injury, load, &faults, Shows::Outage)
     };
     // One name may stand for a whole ensemble; only zoo.cfg tells.
-    let one_name = design.origin == Origin::Upstream && design.all_of("server").next().is_none();
+    let one_name = design.origin == Origin::Upstream && listed().next().is_none();
     let seats = match observer {
         Some(_) => format!("{count} servers vote (observers do not)"),
         None if count == 1 && one_name => "If this name is one server".to_string(),
@@ -368,7 +371,7 @@ fn weights(design: &Design<'_>) -> Option<Finding> {
         "no `group.` and `weight.` lines: each server has one vote then",
     );
     let name = format!("zk{needed}");
-    let servers: Vec<&Placed> = design.of_role(ZOOKEEPER).collect();
+    let servers = Vec::from_iter(design.of_role(ZOOKEEPER).filter(|one| !is_apart(design, one)));
     if servers.len() != all.len() || servers.iter().all(|server| server.name != name) {
         return Some(finding);
     }

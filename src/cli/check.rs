@@ -35,7 +35,8 @@ enum Form {
 }
 
 /// What stands for a scenario.
-const FILES: [&str; 10] = [
+const FILES: [&str; 11] = [
+    "env_file",
     "hdfs_site",
     "hive_site",
     "core_site",

@@ -31,6 +31,11 @@ pub(super) struct UpstreamArgs {
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     hive_site: Vec<String>,
 
+    /// Variables of containers (HDFS-SITE.XML_key=value): an env file, or a config map or compose
+    /// file that ends in .yaml or .yml; may be given several times
+    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
+    env_file: Vec<String>,
+
     /// my.cnf of the Metastores' database; may be given several times, in the order of reading
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     my_cnf: Vec<String>,
@@ -75,6 +80,7 @@ impl UpstreamArgs {
             core_site: self.core_site.clone(),
             hdfs_site: self.hdfs_site.clone(),
             hive_site: self.hive_site.clone(),
+            env_file: self.env_file.clone(),
             my_cnf: self.my_cnf.clone(),
             patroni_yml: self.patroni_yml.clone(),
             orchestrator_conf: self.orchestrator_conf.clone(),
@@ -92,7 +98,8 @@ impl UpstreamArgs {
 /// Make a scenario of the operator's own files
 ///
 /// Reads hdfs-site.xml, core-site.xml, hive-site.xml, zoo.cfg, my.cnf, patroni.yml,
-/// orchestrator.conf.json, haproxy.cfg, keepalived.conf and the flag files of Impala's daemons.
+/// orchestrator.conf.json, haproxy.cfg, keepalived.conf, the flag files of Impala's daemons, and
+/// the variables of containers.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct ImportArgs {
@@ -110,8 +117,8 @@ pub(super) struct ImportArgs {
 
 pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
     let files = args.upstream.files().ok_or_else(|| {
-        let message = "nothing to import: give --hdfs-site, --core-site, --hive-site, --zoo-cfg, \
-                       --my-cnf, --patroni-yml, --orchestrator-conf, --haproxy-cfg, \
+        let message = "nothing to import: give --hdfs-site, --core-site, --hive-site, --env-file, \
+                       --zoo-cfg, --my-cnf, --patroni-yml, --orchestrator-conf, --haproxy-cfg, \
                        --keepalived-conf or --impala-flags";
         Failure::BadInput(message.to_string())
     })?;

@@ -30,6 +30,7 @@ struct Source {
     lines: Vec<usize>,
     /// Characters before each [`STRIDE`] of bytes: nor do they where all is one line.
     characters: Vec<usize>,
+    is_quoted: bool,
 }
 
 const STRIDE: usize = 256;
@@ -122,8 +123,16 @@ impl Sources {
             text: text.to_string(),
             lines,
             characters,
+            is_quoted: true,
         });
         self.files.len() - 1
+    }
+
+    /// The same for a file of which no complaint repeats a line: any may hold a secret.
+    pub(super) fn add_unquoted(&mut self, name: &str, text: &str) -> usize {
+        let source = self.add(name, text);
+        self.files[source].is_quoted = false;
+        source
     }
 
     /// How many were read.
@@ -156,13 +165,13 @@ impl Sources {
         Complaint { file, line, column, claim, hint, excerpt: shortened(excerpt) }
     }
 
-    /// Line, column, and the text from that line on.
+    /// Line, column, and the text from that line on if it may be quoted.
     fn locate(&self, place: Place) -> (usize, usize, &str) {
         let Some(source) = self.files.get(place.source) else { return (1, 1, "") };
         let line = source.lines.partition_point(|start| *start <= place.offset).max(1);
         let start = source.lines[line - 1];
         let before = source.characters_before(place.offset) - source.characters_before(start);
-        (line, before + 1, &source.text[start..])
+        (line, before + 1, if source.is_quoted { &source.text[start..] } else { "" })
     }
 }
 

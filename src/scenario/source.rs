@@ -21,8 +21,8 @@ pub trait FileReader {
     fn read(&self, path: &str) -> Result<Vec<u8>, String>;
 }
 
-/// A scenario file is small; a larger one is a mistake.
-const FILE_BYTES_MAX: usize = 4 << 20;
+/// Of scenarios and of what is imported; the largest real export known is half of that.
+pub(super) const FILE_BYTES_MAX: usize = 1 << 20;
 /// Includes of includes.
 const INCLUDE_DEPTH_MAX: usize = 8;
 /// Files in one scenario.

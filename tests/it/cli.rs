@@ -542,3 +542,16 @@ fn files_as_other_programs_write_them_are_found_or_named() {
     std::fs::write(&measured, b"\xff\xfe{\0").expect("it can be written");
     assert!(outcome(&validate).1.contains("UTF-16"));
 }
+
+#[test]
+fn variables_stand_for_the_files_and_no_complaint_repeats_them() {
+    let (told, _, status) =
+        outcome(&["check", "--env-file", "tests/field/40-failover-by-hand/config-map.yaml"]);
+    assert!(told.contains("failover/manual") && status < 2, "{told}");
+    let folder = Folder::new();
+    for more in ["", "HDFS-SITE.XML_a=1", "HDFS-SITE.XML_keystore.password hunter2"] {
+        let file = folder.file("hadoop.env", &format!("DB_PASS=hunter2\n{more}\n"));
+        let (_, complaint, status) = outcome(&["import", "--env-file", &file]);
+        assert!(status == 2 && !complaint.contains("hunter2"), "{complaint}");
+    }
+}

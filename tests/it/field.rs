@@ -1,7 +1,7 @@
 //! Field: configurations as real deployments have them, imported, run and checked.
 //!
 //! Each folder of tests/field has the keys, values and quirks of one; hosts are renamed. What was a
-//! template, a blueprint or YAML stands there as its own tool renders it.
+//! template or a blueprint stands there as its own tool renders it.
 //!
 //! Here: what must be found in each, and that nothing else is.
 //! Never here: files copied from anybody.
@@ -100,6 +100,7 @@ const FOUND: &[(&str, &[&str])] = &[
         &["names/addresses-move", "timeouts/session-unlimited", "voters/one-outweighs-all"],
     ),
     ("47-over-a-cluster", &["fencing/nobody-fenced", WAIT]),
+    ("50-impala-as-packaged", &["statements/one-catalogd", "statements/one-statestored"]),
     (
         "52-a-directory-for-two",
         &[
@@ -113,6 +114,7 @@ const FOUND: &[(&str, &[&str])] = &[
 
 /// Keys out of which it follows who runs where.
 const SHAPE: &[&str] = &[
+    "catalog_service_host",
     "dfs.ha.namenode",
     "dfs.internal.nameservices",
     "dfs.namenode.http-address.",
@@ -143,6 +145,11 @@ pub(crate) fn import_folder(name: &str, words: &Vocabulary) -> Result<Imported, 
         core_site: path("core-site.xml").into_iter().collect(),
         hdfs_site: path("hdfs-site.xml").into_iter().collect(),
         hive_site: path("hive-site.xml").into_iter().collect(),
+        env_file: path("config-map.yaml").into_iter().collect(),
+        impala_flags: ["statestored_flags", "catalogd_flags", "impalad_flags"]
+            .into_iter()
+            .filter_map(path)
+            .collect(),
         zoo_cfg: path("zoo.cfg"),
         hosts: path("hosts"),
         ..Paths::default()

@@ -155,7 +155,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         let injury = "the only catalogd's process is killed";
         let killed = [fault("kill", "active-catalogd", "10s", "never")];
         let drill = Drill::new(injury, Load::Ddl, &killed, Shows::Outage);
-        let finding = Finding::missing(&ONE_CATALOGD, None).says(
+        let finding = Finding::missing(&ONE_CATALOGD, flag(design, "catalog_service_host")).says(
             "While it is down every CREATE, ALTER and INSERT fails; queries go on.",
             "a second catalogd, and --enable_catalogd_ha on all",
         );
@@ -168,8 +168,13 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found
 }
 
+/// That flag of Impala's daemons, or else the first: beside it another belongs.
+fn flag<'a>(design: &Design<'a>, name: &str) -> Option<&'a Said> {
+    design.first_of(&[name]).or_else(|| design.said.iter().find(|one| one.family == Some("impala")))
+}
+
 fn one_statestored(design: &Design<'_>) -> Finding {
-    let finding = Finding::missing(&ONE_STATESTORED, None).says(
+    let finding = Finding::missing(&ONE_STATESTORED, flag(design, "state_store_host")).says(
         "While it is down no Impala daemon that starts serves anybody, and nobody hears of one \
          that dies.",
         "a second statestored, and --enable_statestored_ha on all",

@@ -1,17 +1,17 @@
 //! Cluster: who runs where, as the operator's files say without saying it.
 //!
-//! Here: nameservices, NameNodes, journals, controllers and ZooKeeper servers out of keys.
-//! Never here: XML, substitution, the text of the scenario.
+//! Here: nameservices, NameNodes, journals and controllers out of keys.
+//! Never here: ZooKeeper's servers (`ensembles`), XML, substitution, the text of the scenario.
 //! Modelled on: Hadoop `DFSUtil.getAddresses`, `HAUtil`, `QuorumJournalManager`'s URIs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::complaint::{Place, Wrong, shortened};
+use super::host_and_port;
 use super::hosts::{HostTable, NAMES_MAX};
 use super::resources::Resources;
 use super::secrets::repeated;
 use super::zoo::Server;
-use super::{host_and_port, same_host};
 
 /// A process on a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,7 +94,7 @@ pub(super) const FILER: &str = "filer";
 
 const SHARED: &str = "dfs.namenode.shared.edits.dir";
 /// Journals and voters that stand in for unknown ones.
-const STAND_INS: u32 = 3;
+pub(super) const STAND_INS: u32 = 3;
 /// Keys that list nameservices, NameNodes, JournalNodes or ZooKeeper servers, or begin so.
 const LISTS: &[&str] = &[
     "dfs.nameservices",
@@ -141,7 +141,7 @@ fn refuse_crowds(keys: &Resources, servers: &[Server]) -> Result<(), Wrong> {
 
 pub(super) struct Deriver<'a> {
     pub(super) keys: &'a mut Resources,
-    table: &'a HostTable,
+    pub(super) table: &'a HostTable,
     journals: BTreeSet<(String, String, Option<String>)>,
     /// Nameservices that share no JournalNode with another.
     apart: BTreeSet<String>,
@@ -382,7 +382,7 @@ impl Deriver<'_> {
     }
 
     /// Stock servers in the place of unknown ones.
-    fn stand_ins(&mut self, role: &'static str, host: &str) {
+    pub(super) fn stand_ins(&mut self, role: &'static str, host: &str) {
         for host in (1..=STAND_INS).map(|number| format!("{host}{number}")) {
             if self.cluster.hosts.iter().all(|(known, _)| *known != host) {
                 self.run(&host, Run::of(role));
@@ -426,122 +426,6 @@ impl Deriver<'_> {
             );
             self.note(self.place("fs.defaultFS"), &note);
         }
-    }
-
-    fn zookeeper(&mut self, servers: Option<Vec<Server>>, automatic: bool) -> Result<(), Wrong> {
-        const QUORUM: &str = "ha.zookeeper.quorum";
-        // `DFSZKFailoverController.ZKFC_CONF_KEYS`: a nameservice may have a list of its own.
-        let is_own = |key: &&String| {
-            let suffix = key.strip_prefix(QUORUM).and_then(|rest| rest.split('.').nth(1));
-            self.cluster.groups.iter().flatten().any(|group| Some(group.as_str()) == suffix)
-        };
-        let own = self.keys.set.keys().find(is_own).cloned();
-        let key = own.as_deref().unwrap_or(QUORUM);
-        let value = |key: &str| self.keys.set.get(key).map(|set| &set.value);
-        let others = self.keys.set.keys().filter(is_own).filter(|one| value(one) != value(key));
-        for other in Vec::from_iter(others.cloned()) {
-            let note = format!("{other} is left out: all are imported and checked with {key}");
-            self.note(self.place(&other), &note);
-        }
-        let place = self.place(key);
-        let quorum = self.keys.take(key);
-        if automatic && quorum.is_none() && servers.is_some() {
-            let note = format!(
-                "{QUORUM} is in none of these files, and without it no controller starts; \
-                 imported as if it named the servers of zoo.cfg"
-            );
-            self.note(self.place("dfs.ha.automatic-failover.enabled"), &note);
-        }
-        // What stands in the environment of a pod cannot be seen here.
-        let elsewhere = quorum.as_deref().is_some_and(|quorum| quorum.contains("${"));
-        let quorum = quorum.filter(|_| !elsewhere);
-        let mut named = Vec::new();
-        if let Some(quorum) = &quorum {
-            let parts_nothing = |c: char| c == ';' || c.is_whitespace();
-            if quorum.split(',').any(|part| part.trim().contains(parts_nothing)) {
-                let note = "only ',' parts this list: as written, no controller ever reaches \
-                            what is run together; imported as if it were parted";
-                self.note(place, note);
-            }
-            let addresses = quorum.split('/').next().unwrap_or_default();
-            let addresses = addresses.split(|c: char| c == ',' || parts_nothing(c));
-            for address in addresses.filter(|address| !address.is_empty()) {
-                named.push(self.host_of(address, key)?);
-            }
-        }
-        let voters = match servers {
-            Some(servers) => self.voters(servers, &named, place)?,
-            None => (1..).map(|n: u32| format!("zk{n}")).zip(named.iter().cloned()).collect(),
-        };
-        if (self.cluster.client_only || elsewhere) && voters.is_empty() {
-            if elsewhere {
-                let note = format!("unknown servers: {STAND_INS} stand in");
-                self.note(place, &format!("{key}: {note}"));
-            }
-            self.stand_ins(ZOOKEEPER, "unknown-zk");
-        } else if automatic && voters.is_empty() {
-            let place = self.place("dfs.ha.automatic-failover.enabled");
-            return Err(Wrong::at(place, "automatic failover, and no ZooKeeper anywhere")
-                .hint("ha.zookeeper.quorum stands in core-site.xml; zoo.cfg lists the servers"));
-        }
-        for (name, host) in voters {
-            self.run(&host, Run { role: ZOOKEEPER, name: Some(name), group: None });
-        }
-        Ok(())
-    }
-
-    /// The voting servers of zoo.cfg; those of the quorum string if it lists none.
-    fn voters(
-        &mut self,
-        servers: Vec<Server>,
-        named: &[String],
-        quorum: Place,
-    ) -> Result<Vec<(String, String)>, Wrong> {
-        if servers.is_empty() {
-            // Stand-alone: what clients connect to is all there is.
-            let hosts = named.first().cloned().unwrap_or_else(|| "zk1".to_string());
-            return Ok(vec![("zk1".to_string(), hosts)]);
-        }
-        let mut voters = Vec::new();
-        let mut endpoints = BTreeSet::new();
-        let listed: Vec<String> = servers.iter().map(|one| self.table.name(&one.host)).collect();
-        let is_unlisted = |name: &&String| !listed.iter().any(|host| same_host(host, name));
-        let unlisted: Vec<&String> = named.iter().filter(is_unlisted).collect();
-        for server in servers {
-            // A server's own line may say where it listens instead of where it is.
-            let host = match (server.host.as_str(), &unlisted[..]) {
-                ("0.0.0.0", [own]) => {
-                    let note = format!("0.0.0.0 is taken for {own}, which no other line names");
-                    self.note(server.place, &note);
-                    (*own).clone()
-                }
-                _ => self.table.host(&server.host, server.place)?,
-            };
-            if !endpoints.insert((host.clone(), server.ports.0.clone()))
-                || !endpoints.insert((host.clone(), server.ports.1.clone()))
-            {
-                let claim = format!("server.{}: {host} has this port already", server.id);
-                return Err(Wrong::at(server.place, claim).hint("such servers form no ensemble"));
-            }
-            if server.observer {
-                let note =
-                    format!("server.{} is an observer: it has no vote and is left out", server.id);
-                self.note(server.place, &note);
-                continue;
-            }
-            voters.push((format!("zk{}", server.id), host));
-        }
-        let strangers: Vec<&str> = named
-            .iter()
-            .filter(|name| voters.iter().all(|(_, host)| host != *name))
-            .map(String::as_str)
-            .collect();
-        if !strangers.is_empty() {
-            let note =
-                format!("{} of ha.zookeeper.quorum: no voter of zoo.cfg", strangers.join(", "));
-            self.note(quorum, &note);
-        }
-        Ok(voters)
     }
 
     /// The host of `host:port`, under its one name.

@@ -13,6 +13,8 @@ pub struct Files {
     pub hdfs_site: Vec<String>,
     /// `hive-site.xml`, as many as there are, the last one wins.
     pub hive_site: Vec<String>,
+    /// Variables of containers that stand for those three files, each over its file.
+    pub env_file: Vec<String>,
     /// `my.cnf` of the Metastore's database, in the order in which it reads them.
     pub my_cnf: Vec<String>,
     /// `patroni.yml` of each member of a PostgreSQL cluster.
@@ -40,6 +42,7 @@ impl Files {
             ("--core-site", &self.core_site[..]),
             ("--hdfs-site", &self.hdfs_site),
             ("--hive-site", &self.hive_site),
+            ("--env-file", &self.env_file),
             ("--my-cnf", &self.my_cnf),
             ("--patroni-yml", &self.patroni_yml),
             ("--orchestrator-conf", self.orchestrator_conf.as_slice()),

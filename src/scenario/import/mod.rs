@@ -7,6 +7,8 @@
 mod blocks;
 mod cluster;
 mod directors;
+mod ensembles;
+mod environment;
 mod files;
 mod haproxy;
 mod hive;
@@ -25,13 +27,14 @@ mod zoo;
 use super::complaint::{Complaint, Place, Sources, Wrong, shortened};
 use super::said::Said;
 use super::settings::find;
-use super::source::{FileReader, read_text};
+use super::source::{FILE_BYTES_MAX, FileReader, read_text};
 use super::vocabulary::Vocabulary;
 use crate::engine::config::{Key, Value};
 use crate::engine::time::SimDuration;
 use crate::systems::hdfs::fencing::methods::{Line as Method, always_fails, lines as methods};
 
 use cluster::{Cluster, derive};
+use environment::Environment;
 pub use files::Files;
 pub use hive::read_timeout;
 use hosts::HostTable;
@@ -40,7 +43,7 @@ use resources::{Resources, Rows, Set};
 use secrets::{repeated, said_openly};
 use stack::Stack;
 use write::{Keys, Writing};
-use xml::{FILE_BYTES_MAX, read_properties};
+use xml::read_properties;
 use zoo::{read_lines, read_servers};
 
 /// The longest span of an option, in its own unit.
@@ -79,15 +82,23 @@ pub fn import(
         }
     }
     let mut sources = Sources::default();
-    let mut properties = Vec::new();
-    for path in files.core_site.iter().chain(&files.hdfs_site) {
-        read_properties(path, reader, &mut sources, &mut properties)?;
+    let mut environment = Environment::default();
+    for path in &files.env_file {
+        let text = read_text(path, reader, FILE_BYTES_MAX)?;
+        let source = sources.add_unquoted(path, &text);
+        environment.read(path, source, &text).map_err(|wrong| sources.complaint(wrong))?;
     }
-    let mut hive = Vec::new();
-    for path in &files.hive_site {
-        read_properties(path, reader, &mut sources, &mut hive)?;
-    }
-    let mut notes = Vec::new();
+    let Environment { core_site, hdfs_site, hive_site, mut notes } = environment;
+    let has_hive = !(files.hive_site.is_empty() && hive_site.is_empty());
+    let mut read = |paths: &[String], variables: Vec<_>, into: &mut Vec<_>| {
+        paths.iter().try_for_each(|path| read_properties(path, reader, &mut sources, into))?;
+        into.extend(variables);
+        Ok::<(), Complaint>(())
+    };
+    let (mut properties, mut hive) = (Vec::new(), Vec::new());
+    read(&files.core_site, core_site, &mut properties)?;
+    read(&files.hdfs_site, hdfs_site, &mut properties)?;
+    read(&files.hive_site, hive_site, &mut hive)?;
     let mut text = |path: &String| -> Result<(usize, String), Complaint> {
         let text = read_text(path, reader, FILE_BYTES_MAX)?;
         let source = sources.add(path, &text);
@@ -117,9 +128,7 @@ pub fn import(
         let servers = servers.filter(|servers| !unknown(servers));
         let mut stack = Stack {
             // `MetastoreConf` prefers the newer name, wherever the older one stands.
-            hive: (!files.hive_site.is_empty())
-                .then(|| Resources::load(hive, &Rows::new()))
-                .transpose()?,
+            hive: has_hive.then(|| Resources::load(hive, &Rows::new())).transpose()?,
             my_cnf: read_all(&options, read_my_cnf)?,
             patroni: read_all(&members, yaml::read)?,
             manager: read_all(&manager, yaml::read)?,
@@ -263,6 +272,12 @@ impl Importer<'_> {
         let notes: Vec<String> = self.notes.iter().map(note).collect();
         let writing = Writing { words: self.words, cluster: &cluster, table, at: &at };
         let toml = writing.toml(files, &written, (&notes, &unused));
+        if FILE_BYTES_MAX < toml.len() {
+            let claim = format!("these files make a scenario of {} bytes", toml.len());
+            let hint =
+                format!("at most {FILE_BYTES_MAX} are read; leave out keys of other systems");
+            return Err(Wrong::at(Place::default(), claim).hint(hint));
+        }
         Ok(Imported { toml, notes, unused, said, client_only: cluster.client_only })
     }
 

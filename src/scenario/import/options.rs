@@ -30,7 +30,7 @@ const GROUPS: [&str; 6] = ["mysqld", "server", "client-server", "mariadb", "mari
 const DAEMONS: [&str; 3] = ["impalad", "statestored", "catalogd"];
 
 /// The lines of a text that are neither empty nor comments, trimmed.
-fn lines<'a>(source: usize, text: &'a str, marks: &'a [char]) -> Vec<(&'a str, Place)> {
+pub(super) fn lines<'a>(source: usize, text: &'a str, marks: &'a [char]) -> Vec<(&'a str, Place)> {
     let mut offset = 0;
     let placed = text.split_inclusive('\n').map(move |line| {
         let indent = line.len() - line.trim_start().len();

@@ -8,10 +8,8 @@ use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 
 use super::super::complaint::{Complaint, Place, Sources, Wrong};
-use super::super::source::{FileReader, beside, read_text};
+use super::super::source::{FILE_BYTES_MAX, FileReader, beside, read_text};
 
-/// The largest real export known is half a megabyte.
-pub(super) const FILE_BYTES_MAX: usize = 16 << 20;
 /// Hadoop needs four.
 const DEPTH_MAX: usize = 32;
 /// Includes of includes.

@@ -14,6 +14,9 @@ use super::options::Line;
 /// Settings deeper than that are a mistake, or an attack.
 const DEPTH_MAX: usize = 32;
 
+/// Each value has a copy of the names that lead to it.
+const NAME_BYTES_MAX: usize = 256;
+
 /// People write shorter lines, and a column is counted from the line's start.
 const LINE_BYTES_MAX: usize = 16_384;
 
@@ -86,7 +89,12 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
                         Level::Value(name) => Some(name.as_str()),
                         Level::Names | Level::List => None,
                     });
-                    found.push(Line::new(names.collect::<Vec<_>>().join("."), value, at));
+                    let name = names.collect::<Vec<_>>().join(".");
+                    if NAME_BYTES_MAX < name.len() {
+                        let claim = format!("its names have more than {NAME_BYTES_MAX} bytes");
+                        return Err(Wrong::at(at, claim));
+                    }
+                    found.push(Line::new(name, value, at));
                     over(&mut levels);
                 }
             },
@@ -128,5 +136,6 @@ mod tests {
         assert!(read(0, &"[".repeat(100)).is_err());
         assert!(read(0, "a: [1\nb: 2").is_err());
         assert!(read(0, &"x".repeat(20_000)).is_err());
+        assert!(read(0, &format!("{}: [1, 2]", "x".repeat(300))).is_err());
     }
 }

@@ -89,6 +89,22 @@ pub(super) fn pair_and(more: &[(&str, &str)]) -> String {
     properties(&[PAIR, more].concat())
 }
 
+/// Nameservices `a` and `b` over the same three JournalNodes.
+pub(super) fn two_pairs_and(more: &[(&str, &str)]) -> String {
+    let pairs = [
+        ("dfs.nameservices", "a,b"),
+        ("dfs.ha.namenodes.a", "a1,a2"),
+        ("dfs.ha.namenodes.b", "b1,b2"),
+        ("dfs.namenode.rpc-address.a.a1", "ha1:8020"),
+        ("dfs.namenode.rpc-address.a.a2", "ha2:8020"),
+        ("dfs.namenode.rpc-address.b.b1", "hb1:8020"),
+        ("dfs.namenode.rpc-address.b.b2", "hb2:8020"),
+        ("dfs.namenode.shared.edits.dir.a", "qjournal://j1:8485;j2:8485;j3:8485/a"),
+        ("dfs.namenode.shared.edits.dir.b", "qjournal://j1:8485;j2:8485;j3:8485/b"),
+    ];
+    properties(&[&pairs, more].concat())
+}
+
 fn roles(scenario: &Scenario) -> Vec<String> {
     let place = |p: &hadr::scenario::model::Placed| {
         format!("{} {}", p.name, scenario.topology.hosts[p.host].name)
@@ -395,17 +411,7 @@ fn a_clients_file_runs_with_stock_servers_in_the_place_of_unknown_ones() {
 #[test]
 fn nameservices_share_journals_or_have_their_own() {
     let journals = |of_b: &str| {
-        let hdfs = properties(&[
-            ("dfs.nameservices", "a,b"),
-            ("dfs.ha.namenodes.a", "a1,a2"),
-            ("dfs.ha.namenodes.b", "b1,b2"),
-            ("dfs.namenode.rpc-address.a.a1", "ha1:8020"),
-            ("dfs.namenode.rpc-address.a.a2", "ha2:8020"),
-            ("dfs.namenode.rpc-address.b.b1", "hb1:8020"),
-            ("dfs.namenode.rpc-address.b.b2", "hb2:8020"),
-            ("dfs.namenode.shared.edits.dir.a", "qjournal://j1:8485;j2:8485;j3:8485/a"),
-            ("dfs.namenode.shared.edits.dir.b", of_b),
-        ]);
+        let hdfs = two_pairs_and(&[("dfs.namenode.shared.edits.dir.b", of_b)]);
         let scenario = runs(&import_files(&[("hdfs-site.xml", &hdfs)]).unwrap());
         let journals = scenario.topology.processes.into_iter();
         let groups = journals.filter(|p| p.role == "journalnode").map(|p| p.group);
@@ -553,8 +559,11 @@ fn bytes_that_are_no_text_and_files_without_measure_are_refused() {
     };
     expect!["h.xml: not UTF-8: line 2, byte 16 of the file"]
         .assert_eq(&of(b"<configuration>\n\xff\xfe".to_vec()));
-    expect!["h.xml: 100000000 bytes; at most 16777216 are read"]
-        .assert_eq(&of(vec![b' '; 100_000_000]));
+    expect!["h.xml: 1048577 bytes; at most 1048576 are read"]
+        .assert_eq(&of(vec![b' '; (1 << 20) + 1]));
+    let unused: String = (0..70_000).map(|n| format!("k{n}=1\n")).collect();
+    let why = import_files(&[("zoo.cfg", &unused)]).expect_err("nobody could read it");
+    assert!(why.contains("these files make a scenario of"), "{why}");
 }
 
 #[test]

@@ -4,13 +4,19 @@
 //! Never here: the syntax of a file (`import`, `import_stack`).
 //! Modelled on: `Configuration`, `QuorumPeerConfig`, `JournalNode`, `QuorumJournalManager`.
 
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
 use hadr::check::{Design, Origin, check};
+use hadr::history::Role;
+use hadr::runner::{Session, Watch};
 use hadr::scenario::import::Imported;
 use hadr::scenario::{Scenario, Vocabulary};
 use hadr::systems::Registry;
 
-use super::import::{import_files, pair_and, runs};
+use super::import::{import_files, pair_and, runs, two_pairs_and};
 use super::import_stack;
+use crate::field;
 
 const SHARED: &str = "dfs.namenode.shared.edits.dir";
 const SERVERS: &str = "server.1=0.0.0.0:2888:3888\nserver.2=z2:2888:3888\nserver.3=z3:2888:3888\n";
@@ -129,21 +135,57 @@ fn servers_that_nobody_checks_are_told() {
     assert_noted(&imported, "never takes this server out");
 }
 
-#[test]
-fn an_ensemble_that_is_left_out_is_told() {
-    let keys = [
-        ("dfs.nameservices", "a,b"),
-        ("dfs.ha.namenodes.a", "a1,a2"),
-        ("dfs.ha.namenodes.b", "b1,b2"),
-        ("dfs.namenode.rpc-address.a.a1", "ha1:8020"),
-        ("dfs.namenode.rpc-address.a.a2", "ha2:8020"),
-        ("dfs.namenode.rpc-address.b.b1", "hb1:8020"),
-        ("dfs.namenode.rpc-address.b.b2", "hb2:8020"),
-        ("dfs.namenode.shared.edits.dir.a", "qjournal://j1:8485;j2:8485;j3:8485/a"),
-        ("dfs.namenode.shared.edits.dir.b", "qjournal://j1:8485;j2:8485;j3:8485/b"),
+/// Two nameservices whose controllers are told of these servers.
+fn with_lists(lists: &[(&str, &str)], more: &[(&str, &str)]) -> Imported {
+    let automatic = [
         ("dfs.ha.automatic-failover.enabled", "true"),
-        ("ha.zookeeper.quorum.a", "z1:2181,z2:2181,z3:2181"),
-        ("ha.zookeeper.quorum.b", "hb1:2181"),
+        ("dfs.ha.fencing.methods", "shell(/bin/true)"),
     ];
-    assert_noted(&imported(&keys, &[]), "ha.zookeeper.quorum.b is left out");
+    let hdfs = two_pairs_and(&[&automatic, lists].concat());
+    import_files(&[&[("hdfs-site.xml", hdfs.as_str())], more].concat()).expect("it is sound")
+}
+
+#[test]
+fn a_list_that_shares_no_server_is_another_ensemble() {
+    let servers = |imported: &Imported| {
+        let scenario = runs(imported);
+        let servers = scenario.topology.processes.iter().filter(|one| one.role == "zookeeper");
+        let host = |name| &scenario.topology.hosts[host_of(&scenario, name)].name;
+        let told = servers.map(|one| format!("{} {}", one.name, host(&one.name)));
+        BTreeSet::from_iter(told).into_iter().collect::<Vec<_>>().join(", ")
+    };
+    let (of_all, of_a) = ("ha.zookeeper.quorum", "ha.zookeeper.quorum.a");
+    let lists = [(of_a, "y1:2181"), (of_all, "z1:2181,z2:2181,z3:2181")];
+    assert_eq!(servers(&with_lists(&lists, &[])), "b-zk1 z1, b-zk2 z2, b-zk3 z3, zk1 y1");
+    let described = with_lists(&lists, &[("zoo.cfg", SERVERS)]);
+    assert_eq!(servers(&described), "a-zk1 y1, zk1 z1, zk2 z2, zk3 z3");
+    assert_noted(&described, "zoo.cfg is taken to hold for it");
+    let unknown = with_lists(&[(of_a, "y1:2181"), (of_all, "${env.ZK}")], &[]);
+    assert!(servers(&unknown).starts_with("b-zk1 unknown-b-zk1, "), "{}", unknown.toml);
+    let shared = with_lists(&[(of_a, "z1:2181,z2:2181,z3:2181"), (of_all, "z3:2181")], &[]);
+    assert_eq!(servers(&shared), "zk1 z1, zk2 z2, zk3 z3");
+    assert_noted(&shared, "ha.zookeeper.quorum is taken for the ensemble of ha.zookeeper.quorum.a");
+}
+
+#[test]
+fn the_lone_server_of_one_nameservice_is_found_and_takes_only_its_failover_along() {
+    let registry = Arc::new(Registry::builtin());
+    let words = Vocabulary::of(&registry);
+    let (of_a, of_b) = ("ha.zookeeper.quorum.a", "ha.zookeeper.quorum.b");
+    let lists = [(of_a, "z1:2181,z2:2181,z3:2181"), (of_b, "y1:2181")];
+    let imported = with_lists(&lists, &[("zoo.cfg", &format!("{SERVERS}group.1=1:2:3"))]);
+    let (scenario, said) = (&runs(&imported), &imported.said);
+    let found = check(&Design { scenario, said, words: &words, origin: Origin::Upstream }).findings;
+    let lone = found.iter().filter(|one| one.rule.id == "voters/zookeeper-without-spare");
+    let line_of_b = said.iter().find(|said| said.key == of_b).map(|said| said.at.line);
+    assert_eq!(Vec::from_iter(lone.map(|one| one.at.as_ref().map(|at| at.line))), [line_of_b]);
+
+    let kill = |whom| format!("{{kind='kill',target='{whom}',pick='all',at='0s',until='never'}}");
+    let faults = format!("fault=[{}]", ["b-zk1", "active-namenode"].map(kill).join(","));
+    let sets = [&faults, "run.jitter=0s", "run.horizon=40s", "workload=[]"].map(str::to_string);
+    let scenario = Arc::new(field::read(&imported, &sets, &words).expect("it can be read"));
+    let mut run = Session::open(scenario, registry, 0, Watch::default()).expect("it can be built");
+    run.advance(run.horizon());
+    let active = run.holders(Role::Active);
+    assert!(matches!(active[..], ["a1" | "a2"]), "{active:?}");
 }

@@ -1,0 +1,206 @@
+//! Ensembles: the ZooKeeper servers that controllers are told of, and that zoo.cfg lists.
+//!
+//! Here: which list is whose, which ensemble zoo.cfg describes, who votes in it.
+//! Never here: the syntax of zoo.cfg (`zoo`); nameservices (`cluster`).
+//! Modelled on: Hadoop `DFSZKFailoverController`, ZooKeeper `ConnectStringParser`.
+
+use std::collections::BTreeSet;
+
+use super::super::complaint::{Place, Wrong};
+use super::cluster::{Deriver, Run, STAND_INS, ZOOKEEPER};
+use super::same_host;
+use super::zoo::Server;
+
+const QUORUM: &str = "ha.zookeeper.quorum";
+
+/// The hosts under one key.
+#[derive(Default)]
+struct List {
+    key: String,
+    text: String,
+    hosts: Vec<String>,
+    /// Nameservices whose controllers read it.
+    groups: Vec<String>,
+    /// It stands in the environment of a pod, which cannot be seen here.
+    is_elsewhere: bool,
+}
+
+impl List {
+    fn has_one_of(&self, hosts: &[String]) -> bool {
+        self.hosts.iter().any(|own| hosts.iter().any(|host| same_host(own, host)))
+    }
+}
+
+impl Deriver<'_> {
+    /// `servers` are those of zoo.cfg. They, or else those of the first list, serve all
+    /// nameservices whose lists have one of them; any other has an ensemble to itself.
+    pub(super) fn zookeeper(
+        &mut self,
+        servers: Option<Vec<Server>>,
+        automatic: bool,
+    ) -> Result<(), Wrong> {
+        let mut lists = self.lists()?;
+        let listed = Vec::from_iter(servers.iter().flatten().map(|one| self.table.name(&one.host)));
+        let described = lists.iter().position(|list| list.has_one_of(&listed));
+        let unset = || List { key: QUORUM.to_string(), ..List::default() };
+        let common = if lists.is_empty() { unset() } else { lists.remove(described.unwrap_or(0)) };
+        let has_zoo = servers.is_some();
+        let hosts = self.common_ensemble(&common, servers, automatic)?;
+        for list in lists.into_iter().filter(|list| list.text != common.text) {
+            let (key, place) = (&list.key, self.place(&list.key));
+            if list.has_one_of(&hosts) || list.has_one_of(&common.hosts) {
+                self.note(place, &format!("{key} is taken for the ensemble of {}", common.key));
+                continue;
+            }
+            if has_zoo {
+                let note = "another ensemble; but for its servers, zoo.cfg is taken to hold for it";
+                self.note(place, &format!("{key}: {note}"));
+            }
+            self.ensemble_apart(list);
+        }
+        Ok(())
+    }
+
+    fn ensemble_apart(&mut self, list: List) {
+        let List { key, mut hosts, groups, .. } = list;
+        if hosts.is_empty() {
+            self.note(self.place(&key), &format!("{key}: unknown servers: {STAND_INS} stand in"));
+            hosts.extend((1..=STAND_INS).map(|n| format!("unknown-{}-zk{n}", groups.join("-"))));
+        }
+        for group in groups {
+            for (number, host) in (1_u32..).zip(&hosts) {
+                let (name, group) = (Some(format!("{group}-zk{number}")), Some(group.clone()));
+                self.run(host, Run { role: ZOOKEEPER, name, group });
+            }
+        }
+    }
+
+    /// `ZKFC_CONF_KEYS`: a nameservice may have a list of its own.
+    fn lists(&mut self) -> Result<Vec<List>, Wrong> {
+        let mut lists: Vec<List> = Vec::new();
+        for group in self.cluster.groups.clone() {
+            let is_own = |key: &&String| {
+                let suffix = key.strip_prefix(QUORUM).and_then(|rest| rest.split('.').nth(1));
+                suffix.is_some() && suffix == group.as_deref()
+            };
+            let key = self.keys.set.keys().find(is_own).map_or(QUORUM, |key| key).to_string();
+            if let Some(list) = lists.iter_mut().find(|list| list.key == key) {
+                list.groups.extend(group);
+            } else if let Some(list) = self.list(key)? {
+                lists.push(List { groups: Vec::from_iter(group), ..list });
+            }
+        }
+        Ok(lists)
+    }
+
+    fn list(&mut self, key: String) -> Result<Option<List>, Wrong> {
+        let Some(quorum) = self.keys.take(&key) else { return Ok(None) };
+        let (text, is_elsewhere) = (quorum.clone(), quorum.contains("${"));
+        let mut list = List { key, text, is_elsewhere, ..List::default() };
+        if list.is_elsewhere {
+            return Ok(Some(list));
+        }
+        let parts_nothing = |c: char| c == ';' || c.is_whitespace();
+        if quorum.split(',').any(|part| part.trim().contains(parts_nothing)) {
+            let note = "only ',' parts this list: as written, no controller ever reaches what is \
+                        run together; imported as if it were parted";
+            self.note(self.place(&list.key), note);
+        }
+        let addresses = quorum.split('/').next().unwrap_or_default();
+        let addresses = addresses.split(|c: char| c == ',' || parts_nothing(c));
+        for address in addresses.filter(|address| !address.is_empty()) {
+            list.hosts.push(self.host_of(address, &list.key)?);
+        }
+        Ok(Some(list))
+    }
+
+    /// Places the servers that belong to no nameservice; their hosts.
+    fn common_ensemble(
+        &mut self,
+        list: &List,
+        servers: Option<Vec<Server>>,
+        automatic: bool,
+    ) -> Result<Vec<String>, Wrong> {
+        const AUTOMATIC: &str = "dfs.ha.automatic-failover.enabled";
+        let (place, named) = (self.place(&list.key), &list.hosts);
+        if automatic && named.is_empty() && !list.is_elsewhere && servers.is_some() {
+            let note = format!(
+                "{QUORUM} is in none of these files, and without it no controller starts; \
+                 imported as if it named the servers of zoo.cfg"
+            );
+            self.note(self.place(AUTOMATIC), &note);
+        }
+        let voters = match servers {
+            Some(servers) => self.voters(servers, named, place)?,
+            None => (1..).map(|n: u32| format!("zk{n}")).zip(named.iter().cloned()).collect(),
+        };
+        if (self.cluster.client_only || list.is_elsewhere) && voters.is_empty() {
+            if list.is_elsewhere {
+                self.note(place, &format!("{}: unknown servers: {STAND_INS} stand in", list.key));
+            }
+            self.stand_ins(ZOOKEEPER, "unknown-zk");
+        } else if automatic && voters.is_empty() {
+            let claim = "automatic failover, and no ZooKeeper anywhere";
+            return Err(Wrong::at(self.place(AUTOMATIC), claim)
+                .hint("ha.zookeeper.quorum stands in core-site.xml; zoo.cfg lists the servers"));
+        }
+        for (name, host) in &voters {
+            self.run(host, Run { role: ZOOKEEPER, name: Some(name.clone()), group: None });
+        }
+        Ok(voters.into_iter().map(|(_, host)| host).collect())
+    }
+
+    /// The voting servers of zoo.cfg; those of the quorum string if it lists none.
+    fn voters(
+        &mut self,
+        servers: Vec<Server>,
+        named: &[String],
+        quorum: Place,
+    ) -> Result<Vec<(String, String)>, Wrong> {
+        if servers.is_empty() {
+            // Stand-alone: what clients connect to is all there is.
+            let hosts = named.first().cloned().unwrap_or_else(|| "zk1".to_string());
+            return Ok(vec![("zk1".to_string(), hosts)]);
+        }
+        let mut voters = Vec::new();
+        let mut endpoints = BTreeSet::new();
+        let listed: Vec<String> = servers.iter().map(|one| self.table.name(&one.host)).collect();
+        let is_unlisted = |name: &&String| !listed.iter().any(|host| same_host(host, name));
+        let unlisted: Vec<&String> = named.iter().filter(is_unlisted).collect();
+        for server in servers {
+            // A server's own line may say where it listens instead of where it is.
+            let host = match (server.host.as_str(), &unlisted[..]) {
+                ("0.0.0.0", [own]) => {
+                    let note = format!("0.0.0.0 is taken for {own}, which no other line names");
+                    self.note(server.place, &note);
+                    (*own).clone()
+                }
+                _ => self.table.host(&server.host, server.place)?,
+            };
+            if !endpoints.insert((host.clone(), server.ports.0.clone()))
+                || !endpoints.insert((host.clone(), server.ports.1.clone()))
+            {
+                let claim = format!("server.{}: {host} has this port already", server.id);
+                return Err(Wrong::at(server.place, claim).hint("such servers form no ensemble"));
+            }
+            if server.observer {
+                let note =
+                    format!("server.{} is an observer: it has no vote and is left out", server.id);
+                self.note(server.place, &note);
+                continue;
+            }
+            voters.push((format!("zk{}", server.id), host));
+        }
+        let strangers: Vec<&str> = named
+            .iter()
+            .filter(|name| voters.iter().all(|(_, host)| host != *name))
+            .map(String::as_str)
+            .collect();
+        if !strangers.is_empty() {
+            let note =
+                format!("{} of ha.zookeeper.quorum: no voter of zoo.cfg", strangers.join(", "));
+            self.note(quorum, &note);
+        }
+        Ok(voters)
+    }
+}
