@@ -9,6 +9,7 @@ mod formats;
 #[cfg(test)]
 mod legal;
 pub mod log;
+mod members;
 mod overdue;
 pub mod process;
 #[cfg(test)]
@@ -44,7 +45,7 @@ pub struct Property {
 }
 
 /// All of them, in order of name. Broken invariants of models are `model/<name>`.
-pub const PROPERTIES: [Property; 26] = [
+pub const PROPERTIES: [Property; 27] = [
     log::applied_survives::PROPERTY,
     log::committed_survives::PROPERTY,
     log::complete::PROPERTY,
@@ -59,6 +60,7 @@ pub const PROPERTIES: [Property; 26] = [
     process::restarts::PROPERTY,
     role::belief::PROPERTY,
     role::calm::PROPERTY,
+    role::led_again::PROPERTY,
     role::one_effect::PROPERTY,
     role::outlives::PROPERTY,
     service::acked_writes::PROPERTY,
@@ -209,6 +211,7 @@ fn checkers() -> Vec<Box<dyn Checker>> {
         Box::new(process::restarts::Restarts::default()),
         Box::new(role::belief::Belief::default()),
         Box::new(role::calm::Calm::default()),
+        Box::new(role::led_again::LedAgain::default()),
         Box::new(role::one_effect::OneEffect::default()),
         Box::new(role::outlives::Outlives::default()),
         Box::new(service::acked_writes::AckedWrites::default()),

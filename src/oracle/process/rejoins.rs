@@ -1,21 +1,16 @@
 //! Rejoins: who took part in something and lives takes part again after the last heal.
 //!
-//! Here: who holds a role of what, and since when a living member holds none.
+//! Here: which living members hold no role, and when that has lasted too long.
 //! Never here: members that ended themselves; a resource that nobody leads, which has nothing to
-//! rejoin (`service/returns` speaks for its users).
+//! rejoin (`role/led-again`).
 //! Modelled on: ZOOKEEPER-1732, ZOOKEEPER-2164: a server outside a healthy ensemble.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use crate::engine::id::{EventId, ProcessId};
+use crate::engine::id::ProcessId;
 use crate::engine::note::Stamped;
-use crate::engine::time::{SimDuration, SimTime};
-use crate::history::{Fact, ResourceName, Role, kind};
+use crate::engine::time::SimTime;
+use crate::history::{Fact, ResourceName};
+use crate::oracle::members::{GRACE, HEARD, Member, Members};
 use crate::oracle::{Checker, Findings, Overdue, Property};
-
-/// TCP asks a peer that has left its address for a quarter of an hour (`tcp_retries2`), and a
-/// ZooKeeper server does not connect anew before that.
-const GRACE: SimDuration = SimDuration::from_secs(1_200);
 
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
@@ -24,41 +19,17 @@ pub const PROPERTY: Property = Property {
     source: "ZOOKEEPER-1732, ZOOKEEPER-2164",
 };
 
+/// Who takes part in what.
 #[derive(Clone, Debug, Default)]
-struct Member {
-    roles: BTreeSet<Role>,
-    dead: bool,
-    out: Option<(SimTime, EventId)>,
-}
-
-/// Members by resource.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Rejoins {
-    healed: Option<SimTime>,
-    members: BTreeMap<ResourceName, BTreeMap<ProcessId, Member>>,
-}
-
-impl Member {
-    /// It holds a role, or is dead, or is out, from now on or since before.
-    fn settle(&mut self, entry: &Stamped) {
-        if self.dead || !self.roles.is_empty() {
-            self.out = None;
-        } else if self.out.is_none() {
-            self.out = Some((entry.at, entry.event));
-        }
-    }
-}
+pub(crate) struct Rejoins(Members);
 
 impl Rejoins {
     /// Living members without a role of what somebody leads.
     fn out(&self) -> impl Iterator<Item = (ResourceName, ProcessId, Overdue)> {
-        let leads = |member: &Member| {
-            member.roles.contains(&Role::Leader) || member.roles.contains(&Role::Active)
-        };
-        let led = self.members.iter().filter(move |(_, members)| members.values().any(leads));
+        let led = self.0.of.iter().filter(|(_, members)| members.values().any(Member::leads));
         led.flat_map(|(resource, members)| {
             members.iter().map(|(process, member)| {
-                let overdue = Overdue { healed: self.healed, since: member.out, grace: GRACE };
+                let overdue = Overdue { healed: self.0.healed, since: member.out, grace: GRACE };
                 (*resource, *process, overdue)
             })
         })
@@ -67,31 +38,11 @@ impl Rejoins {
 
 impl Checker for Rejoins {
     fn hears(&self) -> &'static [u16] {
-        &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::STARTED, kind::DIED, kind::HEALED]
+        HEARD
     }
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
-        if *fact == Fact::Healed {
-            self.healed = Some(entry.at);
-        } else if let Fact::RoleClaimed { resource, role, .. } = *fact
-            && role != Role::Controller
-        {
-            let members = self.members.entry(resource).or_default();
-            let member = members.entry(entry.by).or_default();
-            member.roles.insert(role);
-            member.settle(entry);
-        } else if let Fact::RoleLost { resource, role, .. } = *fact {
-            let members = self.members.get_mut(&resource);
-            if let Some(member) = members.and_then(|members| members.get_mut(&entry.by)) {
-                member.roles.remove(&role);
-                member.settle(entry);
-            }
-        } else if let Fact::Started { .. } | Fact::Died { .. } = *fact {
-            for member in self.members.values_mut().filter_map(|all| all.get_mut(&entry.by)) {
-                member.dead = matches!(fact, Fact::Died { .. });
-                member.settle(entry);
-            }
-        }
+        self.0.observe(entry, fact);
     }
 
     fn waits(&self, now: SimTime) -> bool {
@@ -113,18 +64,14 @@ impl Checker for Rejoins {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::history::Term;
-    use crate::oracle::judge;
+    use crate::history::{Role, Term};
+    use crate::oracle::members::after_the_grace;
 
     const ZK1: ProcessId = ProcessId(1);
     const ZK2: ProcessId = ProcessId(2);
 
     fn after_a_while(facts: &[(ProcessId, Fact)]) -> usize {
-        let mut facts = facts.to_vec();
-        facts.push((ProcessId::NOBODY, Fact::Healed));
-        let seconds = usize::try_from(GRACE.as_millis() / 1_000).unwrap();
-        facts.extend(vec![(ProcessId(9), Fact::Started { intact: true }); seconds]);
-        judge(Rejoins::default(), &facts).0.len()
+        after_the_grace(Rejoins::default(), facts)
     }
 
     #[test]

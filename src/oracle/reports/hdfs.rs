@@ -4,7 +4,7 @@
 //! Never here: what else a bug may do.
 //! Modelled on: Hadoop's issues, by their "Seen" in the catalogue of historic bugs.
 
-use super::Report;
+use super::{Report, Row, each_breaks_its_property};
 use crate::engine::id::ProcessId;
 use crate::history::{
     Action, ContentHash, Fact, ObjectName, OpId, Outcome, Position, ResourceName, Role,
@@ -21,9 +21,6 @@ const DATANODE: ProcessId = ProcessId(6);
 const NS1: ResourceName = ResourceName(0);
 const LOCK: ResourceName = ResourceName(1);
 const WRITES: ServiceName = ServiceName(0);
-
-/// An issue, what was seen, and the property that must be found broken.
-type Row = (&'static str, fn(&mut Report), &'static str);
 
 const ROWS: [Row; 37] = [
     ("HDFS-1972", an_acknowledged_file_has_no_copy, "audit/acked-writes-survive"),
@@ -67,12 +64,7 @@ const ROWS: [Row; 37] = [
 
 #[test]
 fn each_report_breaks_its_property() {
-    for (issue, seen, property) in ROWS {
-        let mut report = Report::new();
-        seen(&mut report);
-        let broken = report.broken();
-        assert!(broken.contains(property), "{issue}: {broken:?}");
-    }
+    each_breaks_its_property(&ROWS);
 }
 
 const fn acknowledged(term: u64, position: u64, content: u64) -> Fact {

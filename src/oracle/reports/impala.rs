@@ -4,7 +4,7 @@
 //! Never here: what a model says about itself (`model/...`).
 //! Modelled on: Impala's issues, by their "Seen" in the catalogue of historic bugs.
 
-use super::Report;
+use super::{Report, Row, each_breaks_its_property};
 use crate::engine::id::ProcessId;
 use crate::history::{
     ContentHash, Fact, OpId, Outcome, Position, ResourceName, Role, ServiceName, SessionName, Term,
@@ -18,9 +18,6 @@ const CLIENT: ProcessId = ProcessId(4);
 const RESOURCE: ResourceName = ResourceName(0);
 const SQL: ServiceName = ServiceName(0);
 
-/// An issue, what was seen, and the property that must be found broken.
-type Row = (&'static str, fn(&mut Report), &'static str);
-
 const ROWS: [Row; 7] = [
     ("IMPALA-6793", a_table_is_not_there, "service/returns-after-heal"),
     ("IMPALA-12286", asks_the_standby_for_ever, "role/belief"),
@@ -33,12 +30,7 @@ const ROWS: [Row; 7] = [
 
 #[test]
 fn each_report_breaks_its_property() {
-    for (issue, seen, property) in ROWS {
-        let mut report = Report::new();
-        seen(&mut report);
-        let broken = report.broken();
-        assert!(broken.contains(property), "{issue}: {broken:?}");
-    }
+    each_breaks_its_property(&ROWS);
 }
 
 /// And it does so by what was seen last: a run in which all came right breaks none.

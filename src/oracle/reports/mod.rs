@@ -18,6 +18,18 @@ use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::history::Fact;
 
+/// A report, what was seen, and the property that must be found broken.
+type Row = (&'static str, fn(&mut Report), &'static str);
+
+fn each_breaks_its_property(rows: &[Row]) {
+    for (issue, seen, property) in rows {
+        let mut report = Report::new();
+        seen(&mut report);
+        let broken = report.broken();
+        assert!(broken.contains(property), "{issue}: {broken:?}");
+    }
+}
+
 /// A history that is being told, one fact a second.
 struct Report {
     at: SimTime,

@@ -2,9 +2,9 @@
 //!
 //! Here: a row a report: what was seen, and the property that tells.
 //! Never here: what a model says about itself (`model/...`); what only a model shows of a bug.
-//! Modelled on: reference/bugs.md, V01, V02 and M01 to M04, by their "Trigger" and "Seen".
+//! Modelled on: reference/bugs.md, V01 to V03 and M01 to M04, by their "Trigger" and "Seen".
 
-use super::Report;
+use super::{Report, Row, each_breaks_its_property};
 use crate::engine::id::ProcessId;
 use crate::history::{
     ContentHash, Fact, OpId, Outcome, Position, ResourceName, Role, ServiceName, Term,
@@ -21,12 +21,10 @@ const OTHER_CLIENT: ProcessId = ProcessId(6);
 const RESOURCE: ResourceName = ResourceName(0);
 const WRITES: ServiceName = ServiceName(0);
 
-/// A report, what was seen, and the property that must be found broken.
-type Row = (&'static str, fn(&mut Report), &'static str);
-
-const ROWS: [Row; 6] = [
+const ROWS: [Row; 7] = [
     ("HIVE-16886", two_events_have_one_number, "log/ids-unique"),
     ("HIVE-29186", a_compaction_is_done_twice, "service/once"),
+    ("HIVE-29720", nobody_keeps_the_house_again, "role/led-again"),
     ("GITHUB-2012-09", the_role_goes_to_and_fro, "role/calm"),
     ("GITHUB-2018-10", each_coast_has_writes_of_its_own, "audit/acked-writes-survive"),
     ("MYSQL-99370", a_former_primary_has_an_errant_commit, "state/converges"),
@@ -105,6 +103,16 @@ fn a_compaction_is_done_twice(report: &mut Report) {
     }
 }
 
+/// The database is away for longer than any Metastore asks for the lease. Afterwards they serve.
+fn nobody_keeps_the_house_again(report: &mut Report) {
+    a_pair_is_well(report);
+    report.tell(FIRST, loses(Role::Active, 1));
+    report.tell(SECOND, loses(Role::Standby, 1));
+    report.tell(ProcessId::NOBODY, Fact::Healed);
+    writes(report, CLIENT, 2);
+    report.wait(3_600);
+}
+
 /// Nothing is broken, but whoever has the load fails its check, two minutes after its promotion
 /// say. That it goes on and on is the catalogue's word, not the post-mortem's.
 fn the_role_goes_to_and_fro(report: &mut Report) {
@@ -169,12 +177,7 @@ fn a_commit_without_a_copy_is_lost(report: &mut Report) {
 
 #[test]
 fn each_report_breaks_its_property() {
-    for (issue, seen, property) in ROWS {
-        let mut report = Report::new();
-        seen(&mut report);
-        let broken = report.broken();
-        assert!(broken.contains(property), "{issue}: {broken:?}");
-    }
+    each_breaks_its_property(&ROWS);
 }
 
 /// A failover as such breaks none, nor does the loss of a write that nobody heard acknowledged.

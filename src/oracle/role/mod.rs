@@ -6,5 +6,6 @@
 
 pub mod belief;
 pub mod calm;
+pub mod led_again;
 pub mod one_effect;
 pub mod outlives;
