@@ -65,6 +65,7 @@ impl<'a> Workbench<'a> {
             honest
                 .is_none_or(|bench| bench.judge(case).is_some_and(|run| run.violations.is_empty()))
         };
+        let fails_alone = Mutex::new(BTreeMap::new());
         let smaller = |case: &Case| {
             let Some((run, judged)) = self.warm(&case.sets).zip(self.judge(case)) else {
                 return Vec::new();
@@ -82,8 +83,12 @@ impl<'a> Workbench<'a> {
                 sets.retain(|set| !set.starts_with("topology.roles."));
             }
             // Nor may the design become one that fails by itself.
-            let calm = |set: &String| Case { plan: Vec::new(), ..case.with(set.clone()) };
-            sets.retain(|set| case.plan.is_empty() || !breaks(&calm(set)));
+            let mut known = fails_alone.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut fails = |set: &String| {
+                let calm = Case { plan: Vec::new(), ..case.with(set.clone()) };
+                *known.entry(calm.sets.clone()).or_insert_with(|| breaks(&calm))
+            };
+            sets.retain(|set| case.plan.is_empty() || !fails(set));
             sets
         };
         let moved = |case: &Case| self.moved(case);

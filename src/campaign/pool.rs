@@ -60,20 +60,36 @@ impl Pool<'_> {
         count: usize,
         run: impl Fn(usize) -> T + Sync,
     ) -> Result<Vec<T>, Panicked> {
-        let (done, broken) = (AtomicUsize::new(0), AtomicBool::new(false));
+        self.run_until(count, run, |_| false)
+    }
+
+    /// The same, up to the first run that `is_last`; what threads had begun behind it does not
+    /// count.
+    ///
+    /// # Errors
+    /// The first run, by number, that panicked.
+    ///
+    /// # Panics
+    /// If the operating system starts no threads.
+    pub fn run_until<T: Send>(
+        &self,
+        count: usize,
+        run: impl Fn(usize) -> T + Sync,
+        is_last: impl Fn(&T) -> bool + Sync,
+    ) -> Result<Vec<T>, Panicked> {
+        let is_last = |outcome: &Result<T, Panicked>| outcome.as_ref().map_or(true, &is_last);
+        let (done, is_over) = (AtomicUsize::new(0), AtomicBool::new(false));
         // In order: neighbours share a warm-up, and a stop leaves no gaps.
         let next = AtomicUsize::new(0);
         let begin = || {
-            let ends = self.stop.load(Ordering::Relaxed) || broken.load(Ordering::Relaxed);
+            let ends = self.stop.load(Ordering::Relaxed) || is_over.load(Ordering::Relaxed);
             (!ends).then(|| next.fetch_add(1, Ordering::Relaxed)).filter(|index| *index < count)
         };
         let one = |index: usize| {
             let outcome = catch_unwind(AssertUnwindSafe(|| run(index)));
             (self.progress)(done.fetch_add(1, Ordering::Relaxed) + 1);
-            let outcome = outcome.map_err(|cause| {
-                broken.store(true, Ordering::Relaxed);
-                Panicked::of(index, cause.as_ref())
-            });
+            let outcome = outcome.map_err(|cause| Panicked::of(index, cause.as_ref()));
+            is_over.fetch_or(is_last(&outcome), Ordering::Relaxed);
             (index, outcome)
         };
         let work = || iter::from_fn(begin).map(one).collect::<Vec<_>>();
@@ -86,6 +102,8 @@ impl Pool<'_> {
             told.flat_map(|told| told.expect("panics are caught")).collect::<Vec<_>>()
         });
         all.sort_unstable_by_key(|(index, _)| *index);
+        let last = all.iter().position(|(_, outcome)| is_last(outcome));
+        all.truncate(last.map_or(count, |last| last + 1));
         all.into_iter().map(|(_, outcome)| outcome).collect()
     }
 }
@@ -121,6 +139,20 @@ mod tests {
         };
         let done = pool(4, &stop).run(100, run).expect("nothing panics");
         assert!(done.iter().copied().eq(0..done.len()) && (11..100).contains(&done.len()));
+    }
+
+    #[test]
+    fn nothing_counts_behind_the_last_run_not_even_a_panic() {
+        let (go, behind) = (AtomicBool::new(false), AtomicBool::new(false));
+        let run = |n: usize| {
+            while n == 2 && !behind.load(Ordering::Relaxed) {
+                thread::yield_now();
+            }
+            behind.fetch_or(2 < n, Ordering::Relaxed);
+            assert!(n <= 2, "nobody asked");
+            n
+        };
+        assert_eq!(pool(2, &go).run_until(9, run, |n| *n == 2), Ok(vec![0, 1, 2]));
     }
 
     #[test]

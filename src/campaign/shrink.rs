@@ -5,8 +5,6 @@
 //! Never here: what is simpler than a fault (`faults::weaken`); how a case is run.
 //! Modelled on: delta debugging (Zeller 2002); DEMi (NSDI'16); proptest.
 
-use std::sync::atomic::{AtomicU64, Ordering};
-
 use super::pool::{Panicked, Pool};
 use crate::faults::Fault;
 
@@ -52,24 +50,18 @@ pub struct Shrunk {
 /// Smaller cases than a given one.
 type Pass<'a> = &'a dyn Fn(&Case) -> Vec<Case>;
 
-/// Candidates are tried so many at a time, whatever the number of threads.
-const AT_ONCE: usize = 8;
 /// A search that goes on longer gives nothing to those who wait for it.
-const TRIALS_MAX: u64 = 4_000;
+const TRIALS_MAX: usize = 4_000;
 
 impl Trials<'_> {
-    /// The first of these that still breaks it.
-    fn first(&self, cases: Vec<Case>, tried: &AtomicU64) -> Result<Option<Case>, Panicked> {
-        for some in cases.chunks(AT_ONCE) {
-            if TRIALS_MAX < tried.fetch_add(some.len() as u64, Ordering::Relaxed) {
-                return Ok(None);
-            }
-            let broken = self.pool.run(some.len(), |nth| (self.breaks)(&some[nth]))?;
-            if let Some(nth) = broken.into_iter().position(|breaks| breaks) {
-                return Ok(Some(some[nth].clone()));
-            }
-        }
-        Ok(None)
+    /// The first of these that still breaks it. None that has been `tried` is tried again.
+    fn first(&self, mut cases: Vec<Case>, tried: &mut Vec<Case>) -> Result<Option<Case>, Panicked> {
+        cases.retain(|case| !tried.contains(case));
+        cases.truncate(TRIALS_MAX - tried.len());
+        let broken =
+            self.pool.run_until(cases.len(), |nth| (self.breaks)(&cases[nth]), |is| *is)?;
+        tried.extend(cases.drain(..broken.len()));
+        Ok(tried.last().filter(|_| broken.last() == Some(&true)).cloned())
     }
 
     /// Goes on until nothing more can go.
@@ -77,7 +69,7 @@ impl Trials<'_> {
     /// # Errors
     /// A trial that panicked.
     pub fn shrink(&self, case: Case) -> Result<Shrunk, Panicked> {
-        let tried = AtomicU64::new(0);
+        let mut tried = Vec::new();
         let mut case = case;
         let smaller_design =
             |case: &Case| (self.smaller)(case).into_iter().map(|set| case.with(set)).collect();
@@ -89,12 +81,12 @@ impl Trials<'_> {
         loop {
             let before = case.clone();
             for pass in passes {
-                while let Some(smaller) = self.first(pass(&case), &tried)? {
+                while let Some(smaller) = self.first(pass(&case), &mut tried)? {
                     case = smaller;
                 }
             }
             if case == before {
-                return Ok(Shrunk { case, trials: tried.into_inner() });
+                return Ok(Shrunk { case, trials: tried.len() as u64 });
             }
         }
     }

@@ -333,6 +333,14 @@ impl Kind {
         }
     }
 
+    /// Whether it takes something from a volume that was durable.
+    pub const fn spoils_a_disk(&self) -> bool {
+        matches!(
+            self,
+            Kind::DiskWipe { .. } | Kind::DiskLie | Kind::DiskCorrupt { .. } | Kind::Restore(_)
+        )
+    }
+
     /// Between whom it stands, if it does.
     pub const fn reach(&self) -> Option<&Reach> {
         match self {

@@ -48,7 +48,7 @@ pub enum Group {
     Domain(String),
     /// The processes of a role on the hosts of others: `sshd@active-namenode`.
     Beside {
-        /// Which role.
+        /// Which role or selector; or [`Group::SERVERS`].
         role: String,
         /// Beside whom.
         whom: Box<Group>,
@@ -59,6 +59,11 @@ pub enum Group {
     Servers,
     /// All hosts.
     Everything,
+}
+
+impl Group {
+    /// As it is written: all daemons, and no client. `servers@rack:a` are those of one rack.
+    pub const SERVERS: &str = "servers";
 }
 
 /// Whom a fault strikes.

@@ -20,7 +20,7 @@ use crate::engine::id::{EventId, HostId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
-use crate::faults::{Fate, Kind};
+use crate::faults::Fate;
 use crate::history::{Fact, NoteName, Role, ServiceName};
 use crate::measure::{Measures, Setup};
 use crate::oracle::sometimes::Reached;
@@ -390,14 +390,8 @@ impl Session {
 
     /// Whether no fault so far has taken anything from the process's volume that was durable.
     fn volume_is_intact(&self, process: ProcessId) -> bool {
-        let spoils = |kind: &Kind| {
-            matches!(
-                kind,
-                Kind::DiskWipe { .. } | Kind::DiskLie | Kind::DiskCorrupt { .. } | Kind::Restore(_)
-            )
-        };
         let fates = self.injuries.fates().into_iter().zip(self.injuries.faults());
-        let mut spoilt = fates.filter(|(_, fault)| spoils(&fault.kind));
+        let mut spoilt = fates.filter(|(_, fault)| fault.kind.spoils_a_disk());
         !spoilt.any(|(injury, _)| match &injury.fate {
             Fate::Struck { processes, hosts, .. } => {
                 let there = |host: &HostId| self.world.processes_on(*host).contains(&process);

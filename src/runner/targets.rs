@@ -84,6 +84,10 @@ impl<'a> Targets<'a> {
             let is_beside = |process: &ProcessId| hosts.contains(&world.host_of(*process));
             match self.registry.role(role) {
                 Some(_) => self.of_role(role).into_iter().filter(is_beside).collect(),
+                None if role == Group::SERVERS => {
+                    let daemons = self.population.all().iter().filter(|one| one.load.is_none());
+                    daemons.map(|one| one.process).filter(is_beside).collect()
+                }
                 None => self.select(role, how, world, is_beside),
             }
         } else {

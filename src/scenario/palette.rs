@@ -4,12 +4,12 @@
 //! Never here: drawing.
 //! Modelled on: FoundationDB's topologies, which say what may be killed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::model::Scenario;
+use super::model::{Scenario, Topology};
 use super::vocabulary::Vocabulary;
 use crate::engine::trigger::DISK_WRITE;
-use crate::faults::draw::Palette;
+use crate::faults::draw::{Palette, Typos};
 use crate::faults::{Group, Trigger};
 use crate::history::{NoteName, Role};
 
@@ -34,6 +34,7 @@ impl Scenario {
         let mut others = vec![Group::Everything];
         others.extend(roles.iter().chain(&targets).cloned());
         targets.extend(places);
+        targets.extend(self.beside_clients());
         targets.extend(self.topology.domains.iter().map(|one| Group::Domain(one.name.clone())));
 
         let marks = words.marks.iter().filter(|mark| mark.name != DISK_WRITE);
@@ -95,6 +96,51 @@ impl Scenario {
             roles,
             wiped,
             expendable,
+            also: Vec::new(),
+            typos: self.typos(words),
         }
+    }
+
+    /// The servers of each rack and site that has clients too. Lost with these, they leave nobody
+    /// to read back what was written.
+    fn beside_clients(&self) -> Vec<Group> {
+        let Topology { processes, hosts, racks, sites, .. } = &self.topology;
+        let places = |of_clients: bool| {
+            let there = processes.iter().filter(|process| process.load.is_some() == of_clients);
+            let there = BTreeSet::from_iter(there.map(|process| hosts[process.host].rack));
+            let of = |rack: usize| {
+                let (site, rack) = (&sites[racks[rack].site].name, &racks[rack].name);
+                let rack = (1 < racks.len()).then(|| Group::Rack(rack.clone()));
+                rack.into_iter().chain((1 < sites.len()).then(|| Group::Site(site.clone())))
+            };
+            Vec::from_iter(there.into_iter().flat_map(of))
+        };
+        let (mut shared, of_servers) = (places(true), places(false));
+        shared.retain(|place| of_servers.contains(place));
+        let first =
+            shared.iter().enumerate().filter(|(nth, place)| !shared[..*nth].contains(place));
+        let role = Group::SERVERS.to_string();
+        first
+            .map(|(_, at)| Group::Beside { role: role.clone(), whom: Box::new(at.clone()) })
+            .collect()
+    }
+
+    /// Each key of an operator's files at either end of the range in which it is swept.
+    fn typos(&self, words: &Vocabulary) -> Vec<Typos> {
+        let mut readers: BTreeMap<&str, Vec<Group>> = BTreeMap::new();
+        for process in &self.topology.processes {
+            if let Some(role) = words.role(&process.built_by).filter(|role| !role.is_client) {
+                readers.entry(role.family).or_default().push(Group::Process(process.name.clone()));
+            }
+        }
+        let typos = readers.into_iter().map(|(family, of)| {
+            let keys = words.keys_of(family).into_values();
+            let lines = keys.filter(|key| !key.name().starts_with("hadr.")).flat_map(|key| {
+                let ends = <[String; 2]>::from(key.sweep_text()).into_iter();
+                ends.filter(|end| !end.is_empty()).map(|end| (key.name().to_string(), end))
+            });
+            Typos { of, lines: Vec::from_iter(BTreeSet::from_iter(lines)) }
+        });
+        typos.filter(|typos| !typos.lines.is_empty()).collect()
     }
 }

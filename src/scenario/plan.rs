@@ -195,11 +195,12 @@ impl PlanReader<'_> {
         if text == "everything" {
             return Ok(Group::Everything);
         }
-        if text == "servers" {
+        if text == Group::SERVERS {
             return Ok(Group::Servers);
         }
         if let Some((role, whom)) = text.split_once('@') {
-            if self.words.role(role).is_none() && self.words.selector(role).is_none() {
+            let is_known = self.words.role(role).is_some() || self.words.selector(role).is_some();
+            if !is_known && role != Group::SERVERS {
                 let known = self.words.roles.iter().map(|role| role.name);
                 return Err(Wrong::unknown(place, "role", role, known));
             }

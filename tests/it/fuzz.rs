@@ -5,16 +5,18 @@
 //! Never here: which plants are found how soon (docs/PROPERTIES.md).
 //! Modelled on: TigerBeetle's canary, a fuzzer that must fail.
 
+use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use hadr::campaign::finding::Workbench;
 use hadr::campaign::fuzz::{Search, Searched};
 use hadr::campaign::pool::Pool;
 use hadr::engine::time::SimDuration;
-use hadr::faults::draw::{Drawer, Moment, Palette, looked_after};
+use hadr::faults::draw::{Drawer, Moment, Palette, Rare, looked_after};
 use hadr::faults::{End, Fault, Group, Kind};
-use hadr::oracle::Violation;
+use hadr::oracle::{Gap, Violation};
 use hadr::runner::{Session, Watch};
 use hadr::scenario::model::Finding;
 use hadr::scenario::overlay::overlay;
@@ -167,6 +169,45 @@ fn the_designs_that_ci_searches_can_be_watched_to_their_horizon() {
 }
 
 #[test]
+fn the_rack_of_the_clients_is_also_lost_without_them_and_then_audited() {
+    let design = Design::of("hdfs-ha");
+    let warm = Session::warm(design.with(&[]), design.registry.clone(), 0);
+    let warm = warm.expect("a committed scenario");
+    let offered = warm.scenario().palette(&design.words).targets;
+    let is_audited = ["rack:a", "servers@rack:a"].map(|target| {
+        let set = format!("fault=[{{kind='power-loss',target='{target}',at='1s',for='1s'}}]");
+        let (mut run, plan) = (warm.clone(), &design.with(&[set]).faults);
+        assert!(offered.contains(&plan[0].target.of), "{offered:?}");
+        run.add_faults(plan);
+        let judged = run.judge();
+        assert!(warm.roles_struck(&judged.injuries[0]).contains(&"journalnode"));
+        !judged.gaps.iter().any(|gap| matches!(gap, Gap::AuditIncomplete { .. }))
+    });
+    assert_eq!(is_audited, [false, true]);
+}
+
+/// Beside a design that is said to be honest and has the bug, no step can be taken.
+#[test]
+fn shrinking_under_a_plant_keeps_the_honest_design_whole() {
+    let design = Design::of("hdfs-ha-busy");
+    let read = |faults: &str| design.with(&[format!("fault=[{faults}]")]).faults.clone();
+    let warm = |plants: &str, sets: &[String]| {
+        let scenario = design.with(&["run.jitter=0s".to_string(), format!("plants=[{plants}]")]);
+        sets.is_empty().then(|| Session::warm(scenario, design.registry.clone(), 0).ok())?
+    };
+    let planted = |sets: &[String]| warm("'HDFS-3891'", sets);
+    let bench = Workbench::new(&planted);
+    let plan = read("{kind='kill',target='jn-majority',pick='all',at='1s',for='60s'}");
+    let stop = AtomicBool::new(false);
+    let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };
+    let shrunk = |honest| bench.shrink(plan.clone(), "role/standby-outlives", honest, &pool);
+    let honest = |sets: &[String]| warm("", sets);
+    let (honest, as_bad) = (Workbench::new(&honest), Workbench::new(&planted));
+    assert_ne!(shrunk(Some(&honest)).expect("no trial panics").case.plan, plan);
+    assert_eq!(shrunk(Some(&as_bad)).expect("no trial panics").case.plan, plan);
+}
+
+#[test]
 fn a_search_does_not_depend_on_threads() {
     let design = Design::of("zookeeper");
     assert_eq!(design.search(1, 64), design.search(3, 64));
@@ -226,8 +267,15 @@ fn a_design_of_data_centres_can_be_watched_to_its_horizon() {
 #[test]
 fn what_is_drawn_can_be_written_and_read() {
     let design = Design::of("hdfs-ha");
-    let palette = design.with(&[]).palette(&design.words);
-    for mut plan in drawn(&palette, 300) {
+    let palette = Palette { also: Rare::ALL.to_vec(), ..design.with(&[]).palette(&design.words) };
+    let stack = Design::of("impala").with(&[]).palette(&design.words);
+    let lines = palette.typos.iter().chain(&stack.typos).flat_map(|typos| typos.lines.clone());
+    let typos = lines.map(|(key, value)| {
+        let (name, kind) = (format!("{key} {value}"), Kind::Typo { key, value });
+        (name.clone(), Fault { name, kind, ..looked_after() })
+    });
+    for mut plan in drawn(&palette, 300).chain([BTreeMap::from_iter(typos).into_values().collect()])
+    {
         plan.insert(0, looked_after());
         let set = format!("fault={}", written::list(&plan, &design.words));
         assert_eq!(design.with(&[set]).faults, plan);
@@ -268,7 +316,7 @@ fn added_faults_do_what_they_do_in_a_file(design: &str, plans: u64) {
     let design = Design::of(design);
     let mut calm = design.with(&["run.jitter=0s".to_string()]);
     Arc::make_mut(&mut calm).faults.retain(Fault::brings_up);
-    let palette = calm.palette(&design.words);
+    let palette = Palette { also: Rare::ALL.to_vec(), ..calm.palette(&design.words) };
     let warm = Session::warm(calm.clone(), design.registry.clone(), 5).expect("it can be built");
     let (zero, watch) = (warm.now(), Watch::default());
     for plan in drawn(&palette, plans) {
@@ -414,6 +462,7 @@ fn a_blackout_at_a_step_has_a_straggler_who_comes_back_last() {
     for plan in plans {
         // One that is only killed would be back before the others have booted.
         assert_eq!([&plan[0].kind, &plan[1].kind], [&Kind::PowerLoss; 2]);
+        assert_ne!(plan[1].target.of, Group::Everything, "clients are needed for the audit");
         let ends = (&plan[0].until, &plan[1].until);
         assert!(matches!(ends, (End::After(late), End::After(soon)) if soon < late), "{plan:?}");
     }

@@ -133,6 +133,28 @@ fn every_pair_of_faults() {
     assert!(8 <= runs[0] && runs[0] + 8 * 8 < runs[1], "{runs:?}");
 }
 
+/// The first fault of leg 17, and of no earlier one, strikes at a step.
+#[test]
+fn the_first_of_two_faults_strikes_at_a_step_too() {
+    let folder = Folder::new();
+    let alone = "scenarios/fuzz/zookeeper-quiet.toml --set topology.roles.zookeeper=1";
+    let told = [17, 18].map(|nth| {
+        let part = format!("--shard {nth}/145 --out {}", folder.path("").display());
+        let part = format!("fuzz {alone} --sweep all-pairs {part}");
+        let (kept, complaint, status) = outcome(&part.split(' ').collect::<Vec<_>>());
+        assert_eq!(status, 0, "{complaint}");
+        String::from_utf8(std::fs::read(kept.trim()).expect("it was kept")).expect("it is JSON")
+    });
+    assert!(!told[0].contains("\"kill\"") && told[1].contains("\"kill\""), "{told:?}");
+}
+
+#[test]
+fn a_kind_that_is_asked_for_is_drawn_by_each_part_too() {
+    let search = "fuzz scenarios/fuzz/hdfs-ha.toml --runs 48 --leg 16 --also restore,typo";
+    let told = whole_and_merged_agree(&Folder::new(), search, None);
+    assert!(told.contains("\nrestore ") && told.contains("\ntypo "), "{told}");
+}
+
 /// A campaign that writes to `out`, and has finished two runs.
 fn under_way(folder: &Folder, words: &[&str]) -> Child {
     let mut campaign = Command::new(env!("CARGO_BIN_EXE_hadr"));

@@ -15,9 +15,10 @@ mod ways;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 
 use self::corpus::{Corpus, Kept};
+pub use self::sweep::Depth;
 use self::ways::Way;
 use super::pool::{Panicked, Pool};
 use crate::engine::time::{SimDuration, SimTime};
@@ -209,18 +210,10 @@ impl Search<'_> {
             Ok(runs) => self.first && runs.iter().any(finds),
             Err(_) => true,
         };
-        let is_over = AtomicBool::new(false);
-        let round = Pool { stop: &is_over, progress: &|_| {}, ..*pool };
-        let tried = round.run(branches.len(), |nth| {
-            let branch = self.explore(&branches[nth]);
-            (pool.progress)(usize::try_from(made).unwrap_or(usize::MAX));
-            let is_stopped = pool.stop.load(Ordering::Relaxed);
-            is_over.fetch_or(is_last(&branch) || is_stopped, Ordering::Relaxed);
-            branch
-        });
-        let mut tried = tried.expect("a branch catches the panics of its runs");
-        // What other threads had begun behind it does not count.
-        tried.truncate(tried.iter().position(is_last).map_or(tried.len(), |last| last + 1));
+        let progress = |_| (pool.progress)(usize::try_from(made).unwrap_or(usize::MAX));
+        let round = Pool { progress: &progress, ..*pool };
+        let tried = round.run_until(branches.len(), |nth| self.explore(&branches[nth]), is_last);
+        let tried = tried.expect("a branch catches the panics of its runs");
         let tried: Vec<Vec<Tried>> = tried.into_iter().collect::<Result<_, _>>()?;
         Ok(tried.into_iter().flatten().collect())
     }

@@ -23,12 +23,36 @@ const AT_REST: SimDuration = SimDuration::from_secs(1);
 /// Branches that are carried out together.
 const ROUND: usize = 32;
 
-impl Search<'_> {
-    /// Into so many legs the pairs of a sweep are cut.
-    pub const LEGS_OF_PAIRS: u64 = 16;
+/// Into so many legs the pairs are cut whose first fault strikes at rest.
+const LEGS_AT_REST: u64 = 16;
+/// And those whose first one strikes at a step.
+const LEGS_AT_STEPS: u64 = 128;
 
-    /// Leg 0 is every single fault at every step. Each later one has its part of the faults strike
-    /// at rest, and every other fault at every step that follows.
+/// How deep a sweep goes; each has the legs of the one before it, and more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Depth {
+    /// One fault, at rest and at each step.
+    Single,
+    /// One at rest, and another at each step that follows.
+    Pairs,
+    /// The first of two at each step as well.
+    AllPairs,
+}
+
+impl Depth {
+    /// How many legs it has.
+    pub const fn legs(self) -> u64 {
+        match self {
+            Depth::Single => 1,
+            Depth::Pairs => 1 + LEGS_AT_REST,
+            Depth::AllPairs => 1 + LEGS_AT_REST + LEGS_AT_STEPS,
+        }
+    }
+}
+
+impl Search<'_> {
+    /// Leg 0 is every single fault at every step. Each later one has its part of these strike
+    /// first, and every other fault at every step that follows.
     ///
     /// # Errors
     /// A run that panicked.
@@ -39,9 +63,16 @@ impl Search<'_> {
         let start =
             |futures| Branch { seed: self.root, plan: Vec::new(), at: SimDuration::ZERO, futures };
         let at_rest = |fault: &Fault| vec![Fault { when: When::at(AT_REST), ..fault.clone() }];
-        let dealt = faults.iter().zip((1..=Search::LEGS_OF_PAIRS).cycle());
-        let own = dealt.filter(|(_, to)| *to == leg).map(|(fault, _)| at_rest(fault));
-        let firsts = if leg == 0 { vec![Vec::new()] } else { own.collect() };
+        let firsts = if leg == 0 {
+            vec![Vec::new()]
+        } else if leg < Depth::Pairs.legs() {
+            dealt(faults.iter().map(at_rest), leg - 1, LEGS_AT_REST)
+        } else {
+            let calm = self.round(&[start(vec![Vec::new()])], 0, pool)?;
+            let singles = calm.iter().flat_map(|run| after(run, &faults));
+            let singles = singles.flat_map(|branch| branch.futures);
+            dealt(singles, leg - Depth::Pairs.legs(), LEGS_AT_STEPS)
+        };
         let firsts = self.round(&[start(firsts)], 0, pool)?;
         let mut branches: Vec<Branch> = firsts.iter().flat_map(|run| after(run, &faults)).collect();
         if leg == 0 {
@@ -60,6 +91,11 @@ impl Search<'_> {
     }
 }
 
+/// What the n-th of so many legs gets.
+fn dealt(plans: impl Iterator<Item = Vec<Fault>>, nth: u64, of: u64) -> Vec<Vec<Fault>> {
+    plans.zip((0..of).cycle()).filter(|(_, to)| *to == nth).map(|(plan, _)| plan).collect()
+}
+
 /// The run again up to each of its steps after its fault, and there each fault.
 fn after(run: &Tried, faults: &[Fault]) -> Vec<Branch> {
     // Whoever looks after the daemons comes last.
@@ -75,7 +111,10 @@ fn after(run: &Tried, faults: &[Fault]) -> Vec<Branch> {
         let trigger = Trigger::Mark { mark: step.mark.to_string(), nth: 1, by: None };
         let when = When { trigger, window, ..When::at(SimDuration::ZERO) };
         let futures = faults.iter().map(|fault| {
-            let name = format!("{} at {}", fault.name, step.mark); // its own, whatever came before
+            // Draws are addressed by names: this is its own, whatever came before.
+            let again = run.plan.iter().any(|first| first.when.trigger == when.trigger);
+            let name =
+                format!("{} at {}{}", fault.name, step.mark, if again { " again" } else { "" });
             vec![Fault { name, when: when.clone(), ..fault.clone() }]
         });
         Branch { seed: run.seed, plan: run.plan.clone(), at, futures: futures.collect() }

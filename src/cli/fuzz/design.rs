@@ -14,9 +14,10 @@ use super::super::Failure;
 use super::super::common::{SetArgs, read_scenario};
 use super::super::which::{check_plants, planted};
 use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Aborted, Search, Searched};
+use crate::campaign::fuzz::{Aborted, Depth, Search, Searched};
 use crate::campaign::pool::{Panicked, Pool};
 use crate::engine::time::SimDuration;
+use crate::faults::draw::Rare;
 use crate::faults::{Fault, Kind};
 use crate::oracle::sometimes::HEALED;
 use crate::runner::{Session, Watch};
@@ -39,26 +40,27 @@ pub(super) struct Design {
 
 /// What a search is told.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Manner {
+pub(super) struct Manner<'a> {
     pub(super) root: u64,
     pub(super) runs: u64,
     /// Of one leg.
     pub(super) leg_runs: u64,
     pub(super) guided: bool,
     pub(super) first: bool,
-    /// Systematic instead of drawn; whether pairs too.
-    pub(super) sweep: Option<bool>,
+    /// Systematic instead of drawn.
+    pub(super) sweep: Option<Depth>,
+    /// What is drawn beside the usual kinds, in any order.
+    pub(super) also: &'a [Rare],
 }
 
 /// After so many runs a search begins anew, unless it is told otherwise.
 pub(super) const LEG_RUNS: u64 = 65_536;
 
-impl Manner {
+impl Manner<'_> {
     pub(super) const fn legs(self) -> u64 {
         match self.sweep {
             None => self.runs.div_ceil(self.leg_runs),
-            Some(false) => 1,
-            Some(true) => 1 + Search::LEGS_OF_PAIRS,
+            Some(depth) => depth.legs(),
         }
     }
 }
@@ -174,7 +176,7 @@ impl Design {
     }
 
     /// Looks for faults that break it.
-    pub(super) fn search(&self, how: Manner, pool: &Pool<'_>) -> Result<Searched, Failure> {
+    pub(super) fn search(&self, how: Manner<'_>, pool: &Pool<'_>) -> Result<Searched, Failure> {
         self.search_knowing(&[], how, pool)
     }
 
@@ -182,7 +184,7 @@ impl Design {
     pub(super) fn search_knowing(
         &self,
         legs: &[Leg],
-        how: Manner,
+        how: Manner<'_>,
         pool: &Pool<'_>,
     ) -> Result<Searched, Failure> {
         let (mut searched, mut known) = (Searched::default(), legs.iter());
@@ -202,7 +204,12 @@ impl Design {
     }
 
     /// One leg of a search.
-    pub(super) fn leg(&self, nth: u64, how: Manner, pool: &Pool<'_>) -> Result<Searched, Failure> {
+    pub(super) fn leg(
+        &self,
+        nth: u64,
+        how: Manner<'_>,
+        pool: &Pool<'_>,
+    ) -> Result<Searched, Failure> {
         let scenario = self.read(&[])?;
         let calm = self.calm(&[])?;
         let opened = Session::open(calm.clone(), self.registry.clone(), how.root, Watch::default());
@@ -210,6 +217,7 @@ impl Design {
         let known = scenario.faults.iter().filter(|fault| !fault.brings_up()).cloned().collect();
         let mut palette = scenario.palette(&self.words);
         palette.messages = self.heard(how.root)?;
+        palette.also = Rare::ALL.into_iter().filter(|rare| how.also.contains(rare)).collect();
         let warm_of = |scenario: Arc<Scenario>| {
             move |seed| {
                 let session = Session::warm(scenario.clone(), self.registry.clone(), seed);
@@ -218,7 +226,7 @@ impl Design {
         };
         let honest = warm_of(Arc::new(Scenario { plants: Vec::new(), ..(*calm).clone() }));
         let warm = warm_of(calm);
-        let Manner { root, runs, leg_runs, guided, first, sweep } = how;
+        let Manner { root, runs, leg_runs, guided, first, sweep, .. } = how;
         let (root, runs) = match sweep {
             None => (root.wrapping_add(nth << 32), leg_runs.min(runs - nth * leg_runs)),
             Some(_) => (root, runs),

@@ -18,6 +18,7 @@ use super::design::{Design, LEG_RUNS, Manner};
 use crate::campaign::pool::Pool;
 use crate::cli::Failure;
 use crate::cli::common::SetArgs;
+use crate::faults::draw::Rare;
 use crate::systems::{Registry, System};
 
 /// A search that has not begun.
@@ -27,6 +28,7 @@ pub struct Fuzz {
     registry: Registry,
     sets: Vec<String>,
     plants: Vec<String>,
+    also: Vec<Rare>,
     root: u64,
     runs: u64,
     folder: PathBuf,
@@ -58,6 +60,7 @@ impl Fuzz {
             registry: Registry::builtin(),
             sets: Vec::new(),
             plants: Vec::new(),
+            also: Vec::new(),
             root: 0,
             runs: 500,
             folder: PathBuf::from("target/hadr"),
@@ -81,6 +84,13 @@ impl Fuzz {
     #[must_use]
     pub fn plant(mut self, name: &str) -> Fuzz {
         self.plants.push(name.to_string());
+        self
+    }
+
+    /// With a kind of fault that is drawn only on request.
+    #[must_use]
+    pub fn also(mut self, kind: Rare) -> Fuzz {
+        self.also.push(kind);
         self
     }
 
@@ -122,6 +132,7 @@ impl Fuzz {
             guided: true,
             first: true,
             sweep: None,
+            also: &self.also,
         };
         let stop = AtomicBool::new(false);
         let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };

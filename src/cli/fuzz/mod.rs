@@ -13,6 +13,7 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 
 use self::design::{Design, LEG_RUNS, Manner};
@@ -24,11 +25,12 @@ use super::deadline::Deadline;
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, lines};
 use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Circling, Found, Searched};
+use crate::campaign::fuzz::{Circling, Depth, Found, Searched};
 use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
 use crate::faults::Kind;
+use crate::faults::draw::Rare;
 use crate::report;
 use crate::report::told::Told;
 use crate::scenario::Scenario;
@@ -42,9 +44,6 @@ use crate::systems::Registry;
 /// watched for 25 minutes at least, so that what never comes back is seen. The plan of a run that
 /// panics is written likewise, as it is; and under given-up/ those of runs that were ended for too
 /// many events, the first sixteen of each leg: `hadr replay` follows them to their ends.
-///
-/// Never drawn: disks that lie or are corrupted, old copies restored, typos, duplicated packets,
-/// drifting clocks, surges. Write these into the scenario: a search goes on from its faults.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]
@@ -83,6 +82,12 @@ pub(super) struct FuzzArgs {
     /// Draw every plan anew, from a few kinds of fault each; go on from nothing
     #[arg(long, help_heading = "Search")]
     swarm: bool,
+
+    /// Draw these kinds as well, which few systems promise to bear. Disks are spoilt at one member
+    /// of each quorum only; a typo puts one key of one daemon at an end of its range
+    #[arg(long, value_name = "KINDS", value_delimiter = ',', conflicts_with = "sweep",
+          value_parser = rare_kinds(), help_heading = "Search")]
+    also: Vec<Rare>,
 
     /// Leave out what the releases of the design are known to do wrong (docs/FINDINGS.md), and look
     /// for what is behind that
@@ -143,8 +148,16 @@ const KNOWN: &str = "  It seems to come with the release, not with your settings
 enum Sweep {
     /// One fault at a time
     Single,
-    /// Two, the second at each step that follows the first
+    /// Two: the first at rest, the second at each step that follows
     Pairs,
+    /// The first at each step as well: some ten times as many
+    AllPairs,
+}
+
+fn rare_kinds() -> impl TypedValueParser<Value = Rare> {
+    let named = |name: String| Rare::ALL.into_iter().find(|rare| rare.name() == name);
+    let names = PossibleValuesParser::new(Rare::ALL.map(Rare::name));
+    names.map(move |name| named(name).expect("no other name is possible"))
 }
 
 impl FuzzArgs {
@@ -162,7 +175,9 @@ impl FuzzArgs {
             },
             Some(Sweep::Single) => add("--sweep", "single"),
             Some(Sweep::Pairs) => add("--sweep", "pairs"),
+            Some(Sweep::AllPairs) => add("--sweep", "all-pairs"),
         }
+        self.also.iter().for_each(|rare| add("--also", rare.name()));
         self.set.sets.iter().for_each(|set| add("--set", set));
         self.plants.iter().for_each(|plant| add("--plant", plant));
         if self.leg != LEG_RUNS {
@@ -239,14 +254,19 @@ impl FuzzArgs {
         Ok(())
     }
 
-    fn manner(&self) -> Manner {
+    fn manner(&self) -> Manner<'_> {
         Manner {
             root: self.seed,
             runs: if self.time.is_some() { u64::MAX } else { self.runs },
             leg_runs: self.leg,
             guided: !self.swarm,
             first: !self.keep_going,
-            sweep: self.sweep.map(|depth| depth == Sweep::Pairs),
+            sweep: self.sweep.map(|depth| match depth {
+                Sweep::Single => Depth::Single,
+                Sweep::Pairs => Depth::Pairs,
+                Sweep::AllPairs => Depth::AllPairs,
+            }),
+            also: &self.also,
         }
     }
 }

@@ -22,7 +22,7 @@ use crate::scenario::FileReader;
 pub(super) fn score(
     design: &mut Design,
     (words, grades, roots): (&[String], &[String], u64),
-    how: Manner,
+    how: Manner<'_>,
     pool: &Pool<'_>,
 ) -> Result<String, Failure> {
     let wanted = |name: &str| words.iter().any(|word| name.starts_with(word.as_str()));
@@ -73,7 +73,7 @@ fn read(file: &Path) -> BTreeMap<String, Value> {
     serde_json::from_slice(&text).unwrap_or_default()
 }
 
-fn hunt(design: &Design, how: Manner, pool: &Pool<'_>) -> Result<Value, Failure> {
+fn hunt(design: &Design, how: Manner<'_>, pool: &Pool<'_>) -> Result<Value, Failure> {
     let searched = design.search(how, pool)?;
     let Some(found) = searched.found.first() else { return Ok(json!({ "runs": how.runs })) };
     Ok(json!({

@@ -4,7 +4,7 @@
 //! Never here: when a fault strikes.
 //! Modelled on: Groce et al., "Swarm testing" (ISSTA'12).
 
-use super::Drawer;
+use super::{Drawer, Rare};
 use crate::engine::impair::Impairment;
 use crate::engine::intercept::Mishap;
 use crate::engine::time::SimDuration;
@@ -35,9 +35,19 @@ pub(super) enum Family {
     MessageLate,
     Slow,
     Admin,
+    Rare(Rare),
 }
 
-/// With how many tickets each takes part.
+impl Family {
+    pub(super) fn spoils_a_disk(self) -> bool {
+        self == Family::DiskWipe || matches!(self, Family::Rare(rare) if rare.spoils_a_disk())
+    }
+}
+
+/// Who asks for a kind wants to see it.
+const TICKETS_OF_RARE: u64 = 6;
+
+/// With how many tickets each takes part; the first is the one that others need.
 const FAMILIES: [(Family, u64); 22] = [
     (Family::Kill, 6),
     (Family::Stop, 3),
@@ -71,14 +81,18 @@ impl Drawer<'_> {
         let mut chosen = self.weather.word();
         if self.below(2) == 0 {
             // Whatever else goes wrong shows best when somebody has to start again.
-            chosen = chosen & self.weather.word() & self.weather.word() | 1 << Family::Kill as u8;
+            chosen = chosen & self.weather.word() & self.weather.word() | 1;
         }
-        let one = self.index(FAMILIES.len());
+        let also = &self.palette.also;
+        let rare = also.iter().map(|rare| (Family::Rare(*rare), TICKETS_OF_RARE));
+        let one = self.index(FAMILIES.len() + also.len());
         let in_it = |nth: usize| nth == one || chosen >> nth & 1 == 1;
-        (0..FAMILIES.len()).filter(|nth| in_it(*nth)).map(|nth| FAMILIES[nth]).collect()
+        let all = FAMILIES.into_iter().chain(rare).enumerate();
+        all.filter(|(nth, _)| in_it(*nth)).map(|(_, family)| family).collect()
     }
 
-    pub(super) fn kind(&mut self, family: Family) -> (Kind, Group) {
+    /// What a fault that strikes `from` a moment on does, and to whom.
+    pub(super) fn kind(&mut self, family: Family, from: SimDuration) -> (Kind, Group) {
         let takes_many = matches!(family, Family::Kill | Family::PowerLoss | Family::DiskFull);
         let of = match self.below(6) {
             // One switch, one power line, one full volume: what a quorum does not help against.
@@ -146,6 +160,7 @@ impl Drawer<'_> {
                     Kind::Admin { command, arguments }
                 }
             },
+            Family::Rare(rare) => return self.rare(rare, from).unwrap_or((Kind::Kill, of)),
             Family::Slow => {
                 let device = self.pick(&[Device::Cpu, Device::Disk]);
                 // Work that has begun keeps its pace: what is much slower would outlast the fault.

@@ -10,9 +10,11 @@
 mod each;
 mod families;
 mod lasting;
+mod rare;
 mod related;
 
 pub use self::each::each_kind;
+pub use self::rare::{Rare, Typos};
 pub use self::related::Moment;
 
 use self::families::Family;
@@ -42,6 +44,10 @@ pub struct Palette {
     pub wiped: Vec<(Group, Option<String>)>,
     /// Whom the design is meant to do without: of each of these one may be gone for good.
     pub expendable: Vec<Vec<Group>>,
+    /// What is drawn beside the usual kinds.
+    pub also: Vec<Rare>,
+    /// What may be mistyped, for each family of files.
+    pub typos: Vec<Typos>,
 }
 
 const PLANS: Purpose = Purpose::named("faults/draw");
@@ -145,6 +151,8 @@ impl<'a> Drawer<'a> {
             };
             all.push(fault);
         }
+        let exposure = all[beside.len()..].iter().find_map(|lie| rare::exposure(lie, &all));
+        all.extend(exposure);
         all.extend(self.climate(&all, (from, window)));
         self.take_away(&mut all, from);
         all.split_off(beside.len())
@@ -178,6 +186,10 @@ impl<'a> Drawer<'a> {
             3 | 4 => {
                 let strikes_alike = fresh.kind.strikes_hosts() == plan[at].kind.strikes_hosts();
                 match strikes_alike && ![&fresh, &plan[at]].into_iter().any(takes_from_all) {
+                    // A message is awaited anywhere; a blow spares the clients, for the audit.
+                    true if fresh.target.of == Group::Everything => {
+                        plan[at].target.of = Group::Servers;
+                    }
                     true => plan[at].target = fresh.target,
                     false => plan[at] = fresh,
                 }
@@ -215,10 +227,10 @@ impl<'a> Drawer<'a> {
             None => Some(*family),
         };
         let mut family = families.iter().find_map(holds).expect("a ticket is somebody's");
-        if family == Family::DiskWipe && beside.iter().any(takes_from_all) {
+        if family.spoils_a_disk() && beside.iter().any(takes_from_all) {
             family = Family::Kill;
         }
-        let (kind, of) = self.kind(family);
+        let (kind, of) = self.kind(family, between.0);
         let when = self.when(&kind, between);
         // Every process writes to a disk; who passes any other mark, the mark knows best.
         let is_own = |mark: &String| mark != DISK_WRITE;
@@ -268,7 +280,9 @@ impl<'a> Drawer<'a> {
             return End::Act;
         }
         // How long packets suffer must be known when they leave.
-        let may_wait = !matches!(kind, Kind::Impair { .. }) && !self.palette.steps.is_empty();
+        // A disk that lies loses power before its end.
+        let may_wait =
+            !matches!(kind, Kind::Impair { .. } | Kind::DiskLie) && !self.palette.steps.is_empty();
         if may_wait && self.below(4) == 0 {
             let trigger = self.step();
             let before = Some(from + window.scaled(3, 1));
@@ -341,7 +355,7 @@ impl<'a> Drawer<'a> {
 /// Whether it takes something away that no heal gives back. Two of the kind may be more than a
 /// design can bear.
 pub fn takes_from_all(fault: &Fault) -> bool {
-    matches!(fault.kind, Kind::DiskWipe { .. }) || fault.until == End::Tolerated
+    fault.kind.spoils_a_disk() || fault.until == End::Tolerated
 }
 
 fn free_name(name: &str, beside: &[Fault]) -> String {
@@ -381,6 +395,7 @@ mod tests {
             roles: vec![Group::Role("zookeeper".to_string())],
             wiped: Vec::new(),
             expendable: vec![vec![process("zk1")]],
+            ..Palette::default()
         }
     }
 
@@ -409,6 +424,27 @@ mod tests {
         // A one-way cut is a cut, nobody is wiped, two devices can be slow, some are supervised.
         assert_eq!(kinds.len(), 22, "{kinds:?}");
         assert_eq!(triggers.len(), 3);
+    }
+
+    #[test]
+    fn rare_kinds_are_drawn_on_request_and_spoil_one_disk_at_most() {
+        let zk = |name: &str| Group::Process(name.to_string());
+        let lines = vec![("tickTime".to_string(), "10".to_string())];
+        let (wiped, typos) = (vec![(zk("zk3"), None)], vec![Typos { of: vec![zk("zk1")], lines }]);
+        let offered = Palette { wiped, typos, ..palette() };
+        let asked = Palette { also: Rare::ALL.to_vec(), ..offered.clone() };
+        let plans = |palette| {
+            (0..500).map(move |nth| Drawer::new(palette, 7, nth).plan(&[], SimDuration::ZERO))
+        };
+        let kinds = |of| BTreeSet::from_iter(plans(of).flatten().map(|fault| fault.kind.name()));
+        assert_eq!(&kinds(&asked) - &kinds(&offered), Rare::ALL.map(Rare::name).into());
+        for plan in plans(&asked) {
+            let spoilt = Vec::from_iter(plan.iter().filter(|fault| fault.kind.spoils_a_disk()));
+            assert!(spoilt.len() <= 1 && spoilt.iter().all(|one| one.target.of == zk("zk3")));
+            let lies = spoilt.iter().any(|fault| fault.kind == Kind::DiskLie);
+            let is_cut = |one: &Fault| one.kind == Kind::PowerLoss && one.target.of == zk("zk3");
+            assert!(!lies || plan.iter().any(is_cut), "{plan:?}");
+        }
     }
 
     #[test]

@@ -90,8 +90,8 @@ impl Drawer<'_> {
         blow
     }
 
-    /// All lose power just behind a step, or who takes it does amid its next writes; and one is
-    /// away for much longer. The others have to make do with what that left on their disks.
+    /// All servers lose power just behind a step, or who takes it does amid its next writes; and
+    /// one is away for much longer. The others have to make do with what their disks have kept.
     fn blackout(&mut self, step: &Moment, beside: &[Fault]) -> [Fault; 2] {
         let (ms, s) = (SimDuration::from_millis, SimDuration::from_secs);
         let (dark, when, later) = if self.palette.targets.contains(&step.by) && self.below(2) == 0 {
@@ -102,7 +102,7 @@ impl Drawer<'_> {
             (step.by.clone(), when, When::at(step.at + self.span(ms(10), s(1))))
         } else {
             let when = When::at(step.at + self.span(SimDuration::from_micros(100), ms(10)));
-            (Group::Everything, when.clone(), when)
+            (Group::Servers, when.clone(), when) // clients stay, for the audit
         };
         // It comes first: who is meant by a role can be told only while there is power.
         let straggler = ("straggler", self.target(), later, self.span(s(8), s(60)));
@@ -161,6 +161,8 @@ impl Drawer<'_> {
     fn without_actor(&mut self, mut fault: Fault) -> Fault {
         if fault.target.of == Group::Actor || (is_crash(&fault) && fault.kind == Kind::Kill) {
             fault.target.of = self.target();
+        } else if is_crash(&fault) && fault.target.of == Group::Everything {
+            fault.target.of = Group::Servers; // away from its step it is a blackout
         }
         fault
     }

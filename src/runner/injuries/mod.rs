@@ -147,17 +147,12 @@ impl Injuries {
             let (zero, window) = (self.zero, fault.when.window);
             let by_the_clock = zero + self.wait(&fault.when) + self.put_off;
             // Entries of the plan come first, in its order, whenever they were added.
-            let nth = u32::try_from(index).expect("plans are short");
-            let mut put = |at, action| self.agenda.insert((at, nth), action);
+            let nth = 2 * u32::try_from(index).expect("plans are short");
             if let Kind::Restore(Backup::Taken(at)) = fault.kind {
                 // A copy that is due with its restore is taken first.
-                let taken = zero + at + self.put_off;
-                let sooner = SimDuration::from_nanos(u64::from(taken == by_the_clock));
-                put(
-                    SimTime::START + taken.since_start().saturating_sub(sooner),
-                    Action::TakeCopies(index),
-                );
+                self.agenda.insert((zero + at + self.put_off, nth), Action::TakeCopies(index));
             }
+            let mut put = |at, action| self.agenda.insert((at, nth + 1), action);
             if fault.when.trigger == Trigger::Clock {
                 // Half way through the warm-up every daemon is up, and nothing is measured yet.
                 let due = match fault.brings_up() {
