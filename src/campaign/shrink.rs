@@ -55,8 +55,11 @@ const TRIALS_MAX: usize = 4_000;
 
 impl Trials<'_> {
     /// The first of these that still breaks it. None that has been `tried` is tried again.
-    fn first(&self, mut cases: Vec<Case>, tried: &mut Vec<Case>) -> Result<Option<Case>, Panicked> {
-        cases.retain(|case| !tried.contains(case));
+    fn first(&self, offered: Vec<Case>, tried: &mut Vec<Case>) -> Result<Option<Case>, Panicked> {
+        let mut cases = Vec::new();
+        for case in offered {
+            cases.extend((!tried.contains(&case) && !cases.contains(&case)).then_some(case));
+        }
         cases.truncate(TRIALS_MAX - tried.len());
         let broken =
             self.pool.run_until(cases.len(), |nth| (self.breaks)(&cases[nth]), |is| *is)?;

@@ -96,14 +96,15 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let counts_heads = of_list.is_none() && groups(design).is_empty();
     found.extend(of_list);
     let ensembles = design.groups(ZOOKEEPER).into_iter();
-    let counted = ensembles.filter(|(_, all)| counts_heads || is_apart(design, all[0]));
+    let counted = ensembles.filter(|(_, all)| counts_heads || is_apart(all[0]));
     found.extend(counted.filter_map(|(_, all)| servers(design, &services, &all)));
     found
 }
 
-/// Whether it is of an imported ensemble that zoo.cfg does not list: one nameservice's own.
-fn is_apart(design: &Design<'_>, server: &Placed) -> bool {
-    design.origin == Origin::Upstream && server.group.is_some()
+/// Whether it is of an ensemble that zoo.cfg does not list: one nameservice's own, after which an
+/// import names it.
+fn is_apart(server: &Placed) -> bool {
+    server.group.as_ref().is_some_and(|group| server.name.starts_with(&format!("{group}-zk")))
 }
 
 /// Whether these servers ask a file where they have no majority: only two do.
@@ -205,7 +206,7 @@ fn servers(
     if count == 0 || (count % 2 == 1 && 1 < count) || !(alone || service.is_some()) {
         return None;
     }
-    let listed = || design.all_of("server").filter(|_| !is_apart(design, servers[0]));
+    let listed = || design.all_of("server").filter(|_| !is_apart(servers[0]));
     let observer = listed().find(|said| said.value.to_ascii_lowercase().contains(":observer"));
     let said = observer.or_else(|| design.servers_named(service));
     let rule = if count < 3 { &SERVERS_FEW } else { &SERVERS_EVEN };
@@ -261,7 +262,9 @@ fn unread<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Said> {
 /// A zoo.cfg without a list of servers, and the list of several that clients have.
 fn unlisted<'a>(design: &Design<'a>) -> Option<(&'a Said, &'a str)> {
     let listed = design.first_of(&["server", "dynamicConfigFile"]).is_some();
-    let quorum = design.first_of(&["ha.zookeeper.quorum"])?.value.as_str();
+    let services = design.namespaces();
+    let served = services.iter().find(|service| !service.servers.iter().any(|one| is_apart(one)));
+    let quorum = design.servers_named(served)?.value.as_str();
     let file = design.first_of(&["dataDir"])?;
     (!listed && quorum.contains(',')).then_some((file, quorum))
 }
@@ -371,7 +374,7 @@ fn weights(design: &Design<'_>) -> Option<Finding> {
         "no `group.` and `weight.` lines: each server has one vote then",
     );
     let name = format!("zk{needed}");
-    let servers = Vec::from_iter(design.of_role(ZOOKEEPER).filter(|one| !is_apart(design, one)));
+    let servers = Vec::from_iter(design.of_role(ZOOKEEPER).filter(|one| !is_apart(one)));
     if servers.len() != all.len() || servers.iter().all(|server| server.name != name) {
         return Some(finding);
     }

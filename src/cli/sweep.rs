@@ -201,6 +201,9 @@ impl SweepArgs {
         }
         write_files(&self.out, &files)?;
         self.parts.written(&self.out);
+        if files.len() == 1 && !self.style.quiet {
+            complain("nothing is drawn: no time is above 0, or runs are too few for an interval");
+        }
         let names: Vec<&str> = self.over.iter().map(Axis::name).collect();
         self.style.print(&report::sweep_text::table(&summary, &names, self.style.paint()));
         self.style.print(&format!("repeat it: {}", self.reproduce()));

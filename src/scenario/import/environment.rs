@@ -28,7 +28,8 @@ impl Environment {
         let all = if is_yaml { of_yaml(source, text)? } else { of_env_file(source, text)? };
         let (count, mut others) = (all.len(), Vec::new());
         for Line { key, value, place, .. } in all {
-            let Some((file, name)) = property_of(&key) else {
+            // A config map may hold whole files as well: `hdfs-site.xml.template`.
+            let Some((file, name)) = property_of(&key).filter(|_| !value.starts_with('<')) else {
                 others.push(place);
                 continue;
             };
@@ -42,8 +43,7 @@ impl Environment {
             return Err(Wrong::at(Place { source, offset: 0 }, claim).hint(hint));
         }
         // Not one by one: nobody knows which of them are secrets.
-        let note =
-            format!("{} values are for none of {}: left out", others.len(), FILES.join(", "));
+        let note = format!("{} of {count} left out: no key of {}", others.len(), FILES.join(", "));
         self.notes.extend(others.first().map(|first| (*first, note)));
         Ok(())
     }
@@ -137,6 +137,7 @@ mod tests {
     fn what_is_not_there_is_not_guessed() {
         let claim = |path, text| read(path, text).expect_err(text).claim;
         assert!(claim("config", "A=1\n").starts_with("no variable begins"));
+        assert!(claim("a.yml", "hdfs-site.xml.in: <configuration/>").starts_with("no variable"));
         assert!(claim("config", "HDFS-SITE.XML_a\n").contains("from elsewhere"));
         let apart = "env:\n- name: HDFS-SITE.XML_a\n  value: b\n";
         assert!(claim("pod.yaml", apart).contains("from elsewhere"));

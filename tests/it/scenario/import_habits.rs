@@ -168,6 +168,17 @@ fn a_list_that_shares_no_server_is_another_ensemble() {
 }
 
 #[test]
+fn a_server_that_stands_alone_is_not_held_against_the_list_of_another_ensemble() {
+    let words = Vocabulary::of(&Registry::builtin());
+    let lists = [("ha.zookeeper.quorum.b", "y1,y2,y3"), ("ha.zookeeper.quorum", "z1")];
+    let imported = with_lists(&lists, &[("zoo.cfg", "dataDir=/data")]);
+    let (scenario, said) = (&runs(&imported), &imported.said);
+    let found = check(&Design { scenario, said, words: &words, origin: Origin::Upstream }).findings;
+    let of_voters = found.iter().map(|one| one.rule.id).filter(|id| id.starts_with("voters/"));
+    assert_eq!(Vec::from_iter(of_voters), ["voters/zookeeper-without-spare"]);
+}
+
+#[test]
 fn the_lone_server_of_one_nameservice_is_found_and_takes_only_its_failover_along() {
     let registry = Arc::new(Registry::builtin());
     let words = Vocabulary::of(&registry);
