@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use hadr::campaign::finding::Workbench;
-use hadr::campaign::fuzz::{Search, Searched};
+use hadr::campaign::fuzz::{Found, Search, Searched};
 use hadr::campaign::pool::Pool;
 use hadr::engine::time::SimDuration;
 use hadr::faults::draw::{Drawer, Moment, Palette, Rare, looked_after};
@@ -190,17 +190,17 @@ fn the_rack_of_the_clients_is_also_lost_without_them_and_then_audited() {
 #[test]
 fn shrinking_under_a_plant_keeps_the_honest_design_whole() {
     let design = Design::of("hdfs-ha-busy");
-    let read = |faults: &str| design.with(&[format!("fault=[{faults}]")]).faults.clone();
+    let Found { seed, plan, violation, .. } =
+        design.search_planted("HDFS-3891", 2, 512).found.remove(0);
     let warm = |plants: &str, sets: &[String]| {
         let scenario = design.with(&["run.jitter=0s".to_string(), format!("plants=[{plants}]")]);
-        sets.is_empty().then(|| Session::warm(scenario, design.registry.clone(), 0).ok())?
+        sets.is_empty().then(|| Session::warm(scenario, design.registry.clone(), seed).ok())?
     };
     let planted = |sets: &[String]| warm("'HDFS-3891'", sets);
     let bench = Workbench::new(&planted);
-    let plan = read("{kind='kill',target='jn-majority',pick='all',at='1s',for='60s'}");
     let stop = AtomicBool::new(false);
     let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };
-    let shrunk = |honest| bench.shrink(plan.clone(), "role/standby-outlives", honest, &pool);
+    let shrunk = |honest| bench.shrink(plan.clone(), violation.property, honest, &pool);
     let honest = |sets: &[String]| warm("", sets);
     let (honest, as_bad) = (Workbench::new(&honest), Workbench::new(&planted));
     assert_ne!(shrunk(Some(&honest)).expect("no trial panics").case.plan, plan);
