@@ -174,7 +174,12 @@ impl<'a> Design<'a> {
         const QUORUM: &str = "ha.zookeeper.quorum";
         let own = service.and_then(|service| self.first_of(&[&service.suffixed(QUORUM)]));
         let of_all = || self.all_of(QUORUM).find(|said| said.key == QUORUM);
-        own.or_else(of_all).or_else(|| self.first_of(&[QUORUM, "server", "zookeeper"]))
+        let placed = || {
+            let host = self.host(service?.servers.first()?);
+            self.all_of("zookeeper").find(|said| said.value == host)
+        };
+        let any = || self.first_of(&[QUORUM, "server", "zookeeper"]);
+        own.or_else(of_all).or_else(placed).or_else(any)
     }
 
     /// Everything that counts under a key, with any suffix.

@@ -11,11 +11,11 @@ use hadr::check::{Design, Origin, check};
 use hadr::history::Role;
 use hadr::runner::{Session, Watch};
 use hadr::scenario::import::Imported;
-use hadr::scenario::{Scenario, Vocabulary};
+use hadr::scenario::{Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
 use super::import::{import_files, pair_and, runs, two_pairs_and};
-use super::import_stack;
+use super::{Files, import_stack};
 use crate::field;
 
 const SHARED: &str = "dfs.namenode.shared.edits.dir";
@@ -190,6 +190,14 @@ fn the_lone_server_of_one_nameservice_is_found_and_takes_only_its_failover_along
     let lone = found.iter().filter(|one| one.rule.id == "voters/zookeeper-without-spare");
     let line_of_b = said.iter().find(|said| said.key == of_b).map(|said| said.at.line);
     assert_eq!(Vec::from_iter(lone.map(|one| one.at.as_ref().map(|at| at.line))), [line_of_b]);
+
+    let files = Files::of(&[("imported.toml", &imported.toml)]);
+    let said = &load("imported.toml", &[], &files, &words).expect("it can be read").said;
+    let found = check(&Design { scenario, said, words: &words, origin: Origin::Scenario }).findings;
+    let lone = found.iter().find(|one| one.rule.id == "voters/zookeeper-without-spare");
+    let line = lone.and_then(|one| one.at.as_ref()).expect("it is found in the scenario too").line;
+    let placed = said.iter().find(|said| said.key == "zookeeper" && said.at.line == line);
+    assert_eq!(placed.map(|said| said.value.as_str()), Some("y1"));
 
     let kill = |whom| format!("{{kind='kill',target='{whom}',pick='all',at='0s',until='never'}}");
     let faults = format!("fault=[{}]", ["b-zk1", "active-namenode"].map(kill).join(","));
