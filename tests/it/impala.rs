@@ -5,6 +5,8 @@
 //! Never here: spans that hold in every run (`scenarios/cases/impala`).
 //! Modelled on: reference/impala-hms.md 1.8, G4 and G5.
 
+use std::collections::BTreeSet;
+
 use hadr::engine::time::SimDuration;
 use hadr::history::{Fact, NoteName};
 use hadr::runner::record::Record;
@@ -64,6 +66,16 @@ fn a_new_address_and_a_clock_that_is_set_back_break_nothing() {
     ] {
         assert_eq!(run("../fuzz/impala", &[faults], 0).violations, [], "{faults}");
     }
+}
+
+#[test]
+fn a_catalogd_shows_old_definitions_only_if_it_never_heard_that_it_was_deposed() {
+    let broken = |sets: &[&str]| {
+        let record = run("impala/catalogd-deposed-unawares", sets, 0);
+        BTreeSet::from_iter(record.violations.iter().map(|found| found.property))
+    };
+    assert_eq!(broken(&[]), BTreeSet::from(["session/monotone"]));
+    assert_eq!(broken(&["fault.0.for=50s"]), BTreeSet::new());
 }
 
 /// Each thread of a Hive client changes a table of its own, whatever the others have heard.
