@@ -162,6 +162,17 @@ fn whatever_makes_a_path_or_a_device_worse_silences_its_users_for_as_long_as_it_
     }
 }
 
+/// A write crosses the wire four times at least: to the leader, to a follower, and back.
+#[test]
+fn a_delay_among_all_slows_every_path_and_a_cut_among_all_has_no_far_side() {
+    let among_all = |kind, more| {
+        let fields = format!("from = [\"everything\"]\nat = \"0s\"\nfor = \"30s\"\n{more}");
+        run_on("zookeeper = 3", "zk-write", &fault(kind, "everything", &fields))
+    };
+    assert!(2 <= silence_s(&among_all("delay", "by = \"600ms\"")));
+    assert!(matches!(among_all("cut", "").gaps[..], [Gap::FaultNeverStruck { .. }]));
+}
+
 #[test]
 fn of_two_faults_that_slow_one_host_the_worse_counts_while_it_lasts() {
     let slow = |times: u32, at: u32, span: u32| {

@@ -31,7 +31,12 @@ impl Injuries {
         };
         let kept = hosts_of(&reach.except);
         let mut lost = hosts_of(&reach.from);
-        lost.retain(|host| !kept.contains(host) && !hosts.contains(host));
+        lost.retain(|host| !kept.contains(host));
+        // Where nobody else is named, what they send each other suffers: a slow network.
+        let is_among_them = lost.iter().all(|host| hosts.contains(host)) && 1 < hosts.len();
+        if !(is_among_them && matches!(kind, Kind::Impair { .. })) {
+            lost.retain(|host| !hosts.contains(host));
+        }
         if lost.is_empty() {
             return false;
         }
