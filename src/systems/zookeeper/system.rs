@@ -59,7 +59,7 @@ const COMMIT_LOG: SizeSpec = SizeSpec {
 /// ZooKeeper.
 pub const SYSTEM: System = System {
     name: "zookeeper",
-    model_version: 6,
+    model_version: 7,
     roles: &[&[SERVER], &clients::ROLES],
     interfaces: &[&INTERFACES],
     sections: &[KeySection {

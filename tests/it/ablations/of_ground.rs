@@ -123,7 +123,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "zab: discovery, synchronization",
         dropped: "TRUNC leaves the log as it is",
         file: "src/protocols/zab/learner/syncing.rs",
-        at: "«turn.ask(Effect::TruncateLog(keep));»",
+        at: "«turn.ask(Effect::TruncateLog(keep));»\n    if newer",
         instead: "",
         test: "trunc_cuts_the_log_and_snapshots_without_fsync",
     },

@@ -109,7 +109,19 @@ impl<M: Machine> Learner<M> {
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
     ) -> Result<(), Leave> {
-        if self.phase == Phase::AtNewLeader { self.at_new_leader(core, turn) } else { Ok(()) }
+        if self.phase != Phase::AtNewLeader {
+            return Ok(());
+        }
+        // Who stands at the beginning of an epoch in which nothing was proposed is sent a state
+        // that is older than its disk. Not sooner: that disk alone may hold what was committed.
+        let keep = core.db.last_processed();
+        let cuts = core.rules.disk.snap_cuts && self.mode == SyncMode::Snap;
+        if cuts && keep < turn.volume.last_logged() {
+            turn.ask(Effect::TruncateLog(keep));
+            turn.ask(Effect::RemoveSnapshots(keep));
+            core.log.cut(core.rules.disk.reopens);
+        }
+        self.at_new_leader(core, turn)
     }
 
     /// `currentEpoch` is durable.

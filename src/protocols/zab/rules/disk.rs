@@ -86,6 +86,8 @@ pub struct DiskRules {
     pub snapshot_synced: fn(SyncMode) -> bool,
     /// Whether a received state ends the log file: nobody is sent what lies across the gap.
     pub snap_begins_log: bool,
+    /// Whether what the disk has beyond a received state goes, once that state is durable.
+    pub snap_cuts: bool,
     /// Whether a snapshot is named after the last transaction that it holds whole.
     pub named_after_effects: bool,
     /// The current epoch that a start finds: the file's, its temporary one's, the last zxid's.
@@ -112,6 +114,7 @@ impl DiskRules {
         minds_failed_cut: true,
         snapshot_synced: |mode| matches!(mode, SyncMode::Snap),
         snap_begins_log: false,
+        snap_cuts: false,
         named_after_effects: true,
         epoch_found: temporary_epoch,
         log_synced_at_start: false,
@@ -130,6 +133,7 @@ impl DiskRules {
         newer: Newer::Removed,
         snapshot_synced: |_| true,
         snap_begins_log: true,
+        snap_cuts: true,
         epoch_found: |file, _, of_zxid| file.max(of_zxid),
         log_synced_at_start: true,
         ..DiskRules::V3_8_4
