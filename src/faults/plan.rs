@@ -187,6 +187,12 @@ impl Fault {
         at_zero && matches!(self.kind, Kind::Admin { .. })
     }
 
+    /// Whether it is what other faults strike under: daemons are looked after, or all is slow.
+    pub fn is_climate(&self) -> bool {
+        let slows = matches!(self.kind, Kind::Slow { .. } | Kind::Impair { .. });
+        self.kind == Kind::Supervise || slows && self.target.of == Group::Everything
+    }
+
     /// Every group that the fault names.
     pub fn groups(&self) -> Vec<&Group> {
         let mut groups = vec![&self.target.of];

@@ -353,9 +353,11 @@ impl Tracker {
         self.last_good.values().all(|asked| Some(since) <= *asked)
     }
 
-    /// Whether anything was acknowledged since, or nobody wants anything.
+    /// Whether anything was acknowledged since, or nobody wants anything; and no request from
+    /// before hangs, behind which an audit would wait in vain.
     pub(super) fn answers_since(&self, since: Option<SimTime>) -> bool {
         self.ack_last.map_or(self.pending.is_empty(), |last| since < Some(last))
+            && self.pending.values().all(|request| since < Some(request.invoked))
     }
 
     pub(super) fn finish(mut self, end: SimTime, loss: loss::Tracker) -> ServiceMeasure {

@@ -167,10 +167,10 @@ trait Checker: CloneChecker + Send + Sync + std::fmt::Debug {
     /// One more of them, in order of time.
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings);
 
-    /// Whether it waits for something that may still come by itself: a run goes on for that.
-    fn waits(&self, now: SimTime) -> bool {
+    /// Its property, while that awaits what may still come by itself: a run goes on for that.
+    fn awaits(&self, now: SimTime) -> Option<&'static Property> {
         let _ = now;
-        false
+        None
     }
 
     /// The run ended at `end`.
@@ -260,7 +260,7 @@ impl Oracle {
 
     /// Whether something is still to come right that may do so by itself.
     pub fn waits(&self, now: SimTime) -> bool {
-        self.checkers.iter().any(|checker| checker.waits(now))
+        self.checkers.iter().any(|checker| checker.awaits(now).is_some())
     }
 
     /// A model says that one of its invariants does not hold; `name` is `model/<name>`.
@@ -279,6 +279,10 @@ impl Oracle {
     pub fn finish(mut self, end: SimTime) -> (Vec<Violation>, Vec<Gap>) {
         for checker in &mut self.checkers {
             checker.finish(end, &mut self.findings);
+            if let Some(Property { name, .. }) = checker.awaits(end) {
+                let what = format!("{name}: the run ended before its grace was over");
+                self.findings.gaps.push(Gap::Unseen { what });
+            }
         }
         let Findings { mut violations, gaps, .. } = self.findings;
         violations.sort_by_key(|violation| (violation.at, violation.property));

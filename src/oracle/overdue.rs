@@ -27,9 +27,10 @@ impl Overdue {
         Some((since.max(self.healed?) + self.grace, event))
     }
 
-    /// Whether it may still come in time.
+    /// Whether it may still come in time. What began later, in an audit, nobody has waited for.
     pub(super) fn is_awaited(self, now: SimTime) -> bool {
-        self.due().is_some_and(|(due, _)| now < due)
+        self.since.is_some_and(|(since, _)| since <= now)
+            && self.due().is_some_and(|(due, _)| now < due)
     }
 
     /// When it was due, if that was before `end`.

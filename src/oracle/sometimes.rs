@@ -4,9 +4,10 @@
 //! Never here: a verdict on one run: nothing of this has to happen in each.
 //! Modelled on: Antithesis's `sometimes` assertions; FoundationDB's test macros.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::history::{Fact, NoteName, Outcome, Role};
+use crate::engine::id::ProcessId;
+use crate::history::{Fact, NoteName, Outcome, Position, ResourceName, Role};
 
 /// Without this one nobody has asked whether anything comes back.
 pub const HEALED: &str = "sometimes/healed";
@@ -14,7 +15,7 @@ pub const HEALED: &str = "sometimes/healed";
 /// What any system with a log and roles can come to: names, and what happens.
 pub const GOALS: [(&str, &str); 6] = [
     ("sometimes/role-lost", "an active or leading role is given up, or ends"),
-    ("sometimes/log-truncated", "a copy drops entries"),
+    ("sometimes/log-truncated", "a copy drops entries that it had on its disk"),
     ("sometimes/outcome-unknown", "a client never hears how its operation ended"),
     ("sometimes/copy-promoted", "a shipped copy becomes the one that serves"),
     ("sometimes/daemon-gave-up", "a daemon ends itself"),
@@ -40,6 +41,31 @@ const fn goal(fact: &Fact) -> Option<usize> {
     }
 }
 
+/// Follows a run to the goals. Bounded by the copies of logs.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Sometimes {
+    pub(crate) reached: Reached,
+    /// The last entry that each copy has stored.
+    stored: BTreeMap<(ProcessId, ResourceName), Position>,
+}
+
+impl Sometimes {
+    /// One more fact of the run.
+    pub(crate) fn observe(&mut self, by: ProcessId, fact: &Fact) {
+        if let Fact::Noted { name, .. } = *fact {
+            self.reached.notes.insert(name);
+        } else if let Fact::Durable { resource, position, .. } = *fact {
+            self.stored.insert((by, resource), position);
+        } else if let Fact::Truncated { resource, position } = *fact
+            && self.stored.get(&(by, resource)).is_none_or(|last| *last <= position)
+        {
+            // Each leader of ZooKeeper says where its log ends, and drops nothing.
+        } else if let Some(goal) = goal(fact) {
+            self.reached.goals.insert(GOALS[goal].0);
+        }
+    }
+}
+
 /// What one run has reached, or several.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reached {
@@ -48,15 +74,6 @@ pub struct Reached {
 }
 
 impl Reached {
-    /// One more fact of a run.
-    pub fn observe(&mut self, fact: &Fact) {
-        if let Fact::Noted { name, .. } = *fact {
-            self.notes.insert(name);
-        } else if let Some(goal) = goal(fact) {
-            self.goals.insert(GOALS[goal].0);
-        }
-    }
-
     /// The names of the goals that it has reached.
     pub fn goals(&self) -> impl Iterator<Item = &'static str> {
         self.goals.iter().copied()
@@ -79,13 +96,27 @@ impl Reached {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::history::{ContentHash, Term};
+
+    fn reached(facts: &[(u32, Fact)]) -> Reached {
+        let mut run = Sometimes::default();
+        facts.iter().for_each(|(by, fact)| run.observe(ProcessId(*by), fact));
+        run.reached
+    }
+
+    #[test]
+    fn a_truncation_counts_if_that_copy_had_stored_more() {
+        let (resource, term, content) = (ResourceName(0), Term(1), ContentHash(0));
+        let stored = (1, Fact::Durable { resource, term, position: Position(7), content });
+        let cut = |by, keep| (by, Fact::Truncated { resource, position: Position(keep) });
+        assert_eq!(reached(&[cut(1, 0), stored, cut(1, 7), cut(2, 6)]), Reached::default());
+        assert!(reached(&[stored, cut(1, 6)]).goals().eq(["sometimes/log-truncated"]));
+    }
 
     #[test]
     fn what_no_run_of_several_came_to_is_told() {
-        let (mut all, mut one) = (Reached::default(), Reached::default());
-        all.observe(&Fact::Healed);
-        one.observe(&Fact::Noted { name: NoteName::named("x/seen"), fields: [0; 4] });
-        all.add(&one);
+        let mut all = reached(&[(1, Fact::Healed)]);
+        all.add(&reached(&[(1, Fact::Noted { name: NoteName::named("x/seen"), fields: [0; 4] })]));
         let never = all.never(["x/seen", "x/unseen"]);
         assert_eq!((never.len(), never.last()), (GOALS.len(), Some(&"x/unseen")));
     }

@@ -11,20 +11,31 @@ use serde_json::{Value, json};
 use super::fuzz_text::phase;
 use crate::campaign::fuzz::Searched;
 
-/// The whole search; `files`: where each finding is stored.
-pub fn searched(searched: &Searched, files: &[String]) -> Value {
+/// A finding as it was stored, made small.
+#[derive(Clone, Debug)]
+pub struct Kept<'a> {
+    /// Where.
+    pub file: String,
+    /// What is wrong in the run of that file.
+    pub claim: &'a str,
+    /// How many faults are left.
+    pub faults: usize,
+}
+
+/// The whole search, each of its findings as it is `kept`, and why it says little if it does.
+pub fn searched(searched: &Searched, kept: &[Kept<'_>], doubt: Option<&str>) -> Value {
     let hits = searched
         .hits
         .iter()
         .map(|(hit, count)| json!({ "kind": hit.kind, "phase": phase(hit), "struck": count }));
-    let found = searched.found.iter().zip(files).map(|(found, file)| {
+    let found = searched.found.iter().zip(kept).map(|(found, kept)| {
         json!({
-            "file": file,
+            "file": kept.file,
             "property": found.violation.property,
-            "claim": found.violation.claim,
+            "claim": kept.claim,
             "run": found.run,
             "seed": found.seed,
-            "faults": found.plan.len(),
+            "faults": kept.faults,
             "violating_runs": searched.violating.get(found.violation.property),
         })
     });
@@ -35,6 +46,9 @@ pub fn searched(searched: &Searched, files: &[String]) -> Value {
         "given_up": searched.given_up,
         "unchecked": searched.unchecked,
         "unaudited": searched.unaudited,
+        "undecided": searched.undecided,
+        "excused": searched.excused,
+        "inconclusive": doubt,
         "simulated_s": searched.simulated.as_nanos() / 1_000_000_000,
         "features": searched.features,
         "hits": hits.collect::<Vec<_>>(),

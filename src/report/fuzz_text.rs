@@ -15,7 +15,7 @@ use crate::runner::behaviour::Hit;
 /// In which phase of a recovery a fault struck, as a column says it.
 pub(super) fn phase(hit: &Hit) -> &'static str {
     match (hit.first, hit.after) {
-        (true, _) => "at rest",
+        (true, _) => "first",
         (false, None) => "before any",
         (false, Some(phase)) => phase,
     }
@@ -27,9 +27,9 @@ pub fn table(searched: &Searched) -> String {
     for (hit, count) in &searched.hits {
         *cells.entry((hit.kind, phase(hit))).or_default() += count;
     }
-    let mut phases = vec!["at rest", "before any"];
+    let mut phases = vec!["first", "before any"];
     let named: BTreeSet<&str> = cells.keys().map(|(_, phase)| *phase).collect();
-    phases.extend(named.into_iter().filter(|phase| !["at rest", "before any"].contains(phase)));
+    phases.extend(named.into_iter().filter(|phase| !["first", "before any"].contains(phase)));
     let kinds: BTreeSet<&str> =
         cells.keys().map(|(kind, _)| *kind).chain(searched.missed.keys().copied()).collect();
     let mut out = format!("{:<12}", "");
@@ -58,17 +58,18 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
         "{} runs, {simulated} s simulated, {} events, {} features of behaviour",
         searched.runs, searched.events, searched.features
     );
-    if 0 < searched.given_up {
-        let _ = writeln!(out, "{} of them went in circles and were given up", searched.given_up);
-    }
-    if 0 < searched.unchecked {
-        let _ = writeln!(out, "in {} of them a checker gave up", searched.unchecked);
-    }
-    if 0 < searched.unaudited {
-        let _ = writeln!(out, "in {} of them not every write was read back", searched.unaudited);
+    let short = [
+        (searched.given_up, "went in circles and were given up"),
+        (searched.unchecked, "had a checker that gave up"),
+        (searched.unaudited, "did not have every write read back"),
+        (searched.undecided, "came to the horizon while something was awaited"),
+        (searched.excused, "break a property without the planted bugs too, and do not count"),
+    ];
+    for (runs, what) in short.into_iter().filter(|(runs, _)| 0 < *runs) {
+        let _ = writeln!(out, "{runs} of them {what}");
     }
     out.push('\n');
-    out.push_str("faults by the phase of a recovery that had ended last:\n");
+    out.push_str("each run's first fault, and later ones by the phase that had ended last:\n");
     out.push_str(&table(searched));
     out.push_str("\nruns that came to what should happen sometimes:\n");
     for (goal, runs) in searched.goals() {

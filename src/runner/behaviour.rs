@@ -227,14 +227,18 @@ impl Behaviour {
         Strain { lags, short_handed: !self.dead.is_empty() }
     }
 
-    /// A fault of this kind struck these.
-    pub(super) fn struck(&mut self, at: SimTime, kind: &'static str, whom: &[ProcessId]) {
+    /// A fault of this kind struck these. A climate is no hit.
+    pub(super) fn struck(
+        &mut self,
+        at: SimTime,
+        (kind, is_climate): (&'static str, bool),
+        whom: &[ProcessId],
+    ) {
         self.strikes.push(Strike { at, step: self.steps.last().copied() });
-        let first = self.hits.is_empty();
-        let after = if first { None } else { self.after };
-        self.hits.push(Hit { kind, after, first });
-        if first {
-            self.after = None;
+        if !is_climate {
+            let first = self.hits.is_empty();
+            self.after = self.after.filter(|_| !first);
+            self.hits.push(Hit { kind, after: self.after, first });
         }
         for process in whom {
             let (role, last) = (self.roles[process.index()], self.last[process.index()]);

@@ -90,7 +90,7 @@ impl Session {
         let measured = self.measures.clone().finish(end);
         let (violations, mut gaps) = self.oracle.clone().finish(end);
         if let Some(limit) = self.world.limit_hit() {
-            gaps.push(Gap::Unseen { what: format!("the run hit {limit} and was ended") });
+            gaps.insert(0, Gap::Unseen { what: format!("the run hit {limit} and was ended") });
         }
         let faults = self.fault_records(end, &mut gaps);
         // An outage that has begun is censored; one that is yet to come must not pass for none.
@@ -183,7 +183,7 @@ impl Session {
             timeline,
             led_to: Vec::new(), // the trace knows
             census,
-            reached: self.reached.clone(),
+            reached: self.sometimes.reached.clone(),
         }
     }
 

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use super::behaviour::Behaviour;
 use super::session::{Session, Watch};
+use super::targets::Targets;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::faults::{Fate, Fault, Group, Injury};
 use crate::oracle::sometimes::Reached;
@@ -69,6 +70,7 @@ impl Session {
         let mut session = Session::warm_up(scenario, registry, (seed, Watch::default()))?;
         session.behaviour = Some(Behaviour::new(&session.roles(), &session.registry));
         session.ends_when_violated = true;
+        session.sometimes.reached = Reached::default(); // what a start comes to, every run has
         session.injuries.leave_unexplained();
         session.world.watch_marks();
         let events = EVENTS_MAX.max(EVENTS_PER_PROCESS_MAX * session.world.process_count() as u64);
@@ -95,6 +97,12 @@ impl Session {
     pub fn may_say(&self, message: &str) -> bool {
         let interface = message.split_once('.').map_or(message, |(interface, _)| interface);
         self.world.interfaces().any(|known| known == interface)
+    }
+
+    /// Whether a group means anybody now: not every design elects a housekeeper.
+    pub fn has_somebody_in(&self, group: &Group) -> bool {
+        let who = (&*self.population, &*self.registry, &self.claims);
+        !Targets::of(&who, self.seed).processes_of(group, &self.world).is_empty()
     }
 
     /// Whether a warm run, left alone, goes on for so long before it is given up.
@@ -184,7 +192,7 @@ impl Session {
             gaps,
             injuries: self.injuries.fates(),
             behaviour,
-            reached: self.reached,
+            reached: self.sometimes.reached,
             ended_at,
             events: self.world.events(),
             given_up: self.world.limit_hit().is_some(),

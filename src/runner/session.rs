@@ -23,7 +23,7 @@ use crate::engine::world::World;
 use crate::faults::Fate;
 use crate::history::{Fact, NoteName, Role, ServiceName};
 use crate::measure::{Measures, Setup};
-use crate::oracle::sometimes::Reached;
+use crate::oracle::sometimes::Sometimes;
 use crate::oracle::{self, Oracle};
 use crate::scenario::Scenario;
 use crate::systems::{Names, Population, Registry, inspect};
@@ -54,7 +54,7 @@ pub struct Session {
     pub(super) names: Arc<Names>,
     pub(super) measures: Measures,
     pub(super) oracle: Oracle,
-    pub(super) reached: Reached,
+    pub(super) sometimes: Sometimes,
     pub(super) claims: Claims,
     pub(super) injuries: Injuries,
     pub(super) story: Story,
@@ -139,7 +139,7 @@ impl Session {
             population: Arc::new(population),
             names: Arc::new(names),
             oracle,
-            reached: Reached::default(),
+            sometimes: Sometimes::default(),
             claims: Claims::default(),
             injuries,
             turns: Vec::new(),
@@ -306,7 +306,7 @@ impl Session {
         }
         if let Some(behaviour) = &mut self.behaviour {
             for (at, kind, whom) in &struck.whom {
-                behaviour.struck(*at, kind, whom);
+                behaviour.struck(*at, *kind, whom);
             }
         }
         for at in struck.healed {
@@ -405,7 +405,7 @@ impl Session {
         let Some(fact) = Fact::read(&entry.note) else { return };
         self.measures.observe(entry, &fact);
         self.oracle.observe(entry, &fact);
-        self.reached.observe(&fact);
+        self.sometimes.observe(entry.by, &fact);
         self.claims.observe(entry.by, &fact);
         if let Some(behaviour) = &mut self.behaviour {
             behaviour.observe(entry.at, entry.by, &fact);

@@ -15,7 +15,8 @@ use hadr::campaign::fuzz::{Found, Search, Searched};
 use hadr::campaign::pool::Pool;
 use hadr::engine::time::SimDuration;
 use hadr::faults::draw::{Drawer, Moment, Palette, Rare, looked_after};
-use hadr::faults::{End, Fault, Group, Kind};
+use hadr::faults::{End, Fate, Fault, Group, Kind};
+use hadr::oracle::sometimes::HEALED;
 use hadr::oracle::{Gap, Violation};
 use hadr::runner::{Session, Watch};
 use hadr::scenario::model::Finding;
@@ -115,7 +116,46 @@ const FOUND_SOON: [(&str, &[&str]); 7] = [
 fn what_breaks_a_design_without_its_plant_is_not_laid_to_the_plant() {
     let design = Design::of("impala-pairs");
     assert!(!design.search(2, 128).found.is_empty());
-    assert_eq!(design.search_planted("IMPALA-14227", 2, 128).found, []);
+    let planted = design.search_planted("IMPALA-14227", 2, 128);
+    assert!(planted.found.is_empty() && 0 < planted.excused, "{planted:?}");
+}
+
+/// One database, and Metastores that elect no housekeeper.
+#[test]
+fn most_blows_find_somebody_and_no_climate_counts_as_one() {
+    let searched = Design::of("hms").search(2, 64);
+    let struck = |kind| -> u64 {
+        searched.hits.iter().filter(|(hit, _)| hit.kind == kind).map(|(_, count)| count).sum()
+    };
+    assert!(searched.missed.get("kill") < Some(&struck("kill")), "{:?}", searched.missed);
+    assert_eq!(struck("supervise"), 0);
+}
+
+#[test]
+fn a_calm_run_comes_to_no_goal_and_every_drawn_climate_strikes() {
+    let design = Design::of("zookeeper");
+    let warm = Session::warm(design.with(&[]), design.registry.clone(), 0);
+    let warm = warm.expect("a committed scenario");
+    assert_eq!(warm.clone().judge().reached.goals().find(|goal| *goal != HEALED), None);
+    let palette = warm.scenario().palette(&design.words);
+    let climates = drawn(&palette, 40).flatten().filter(Fault::is_climate);
+    let climates = BTreeMap::from_iter(climates.map(|fault| (fault.kind.name(), fault)));
+    assert!(climates.keys().eq(&["delay", "disk-slow", "supervise"]), "{climates:?}");
+    for (kind, climate) in climates {
+        let mut run = warm.clone();
+        run.add_faults(&[climate]);
+        assert!(matches!(run.judge().injuries[0].fate, Fate::Struck { .. }), "{kind}");
+    }
+}
+
+#[test]
+fn a_run_of_a_search_outlasts_a_statement_that_hangs_and_is_audited() {
+    let design = Design::of("impala");
+    let stop = "fault=[{kind='stop',target='active-catalogd',at='1s',until='tolerated'}]";
+    let warm = Session::warm(design.with(&[]), design.registry.clone(), 0);
+    let mut run = warm.expect("a committed scenario");
+    run.add_faults(&design.with(&[stop.to_string()]).faults);
+    assert_eq!(run.judge().gaps, []);
 }
 
 #[test]

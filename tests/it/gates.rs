@@ -112,6 +112,8 @@ fn a_search_finds_what_never_comes_back_and_a_replay_says_what_became_of_it() {
     let name = files.next().expect("a finding").expect("its name").file_name();
     let finding = folder.read(&format!("found/{}", name.to_string_lossy()));
     let replay = |text: &str| outcome(&["replay", &folder.file("found/kept.toml", text)]).2;
+    let claim = told.lines().next().expect("it was told");
+    assert!(finding.starts_with(&format!("# {claim}\n")), "{claim} is not of its file");
     assert_eq!(replay(&finding), 0, "a planted bug is expected to show");
     let to_hold = finding.replace("verdict = \"violated\"", "verdict = \"passed\"");
     assert_eq!(replay(&to_hold), 1);

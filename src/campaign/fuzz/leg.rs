@@ -19,6 +19,8 @@ pub struct Leg {
     given_up: u64,
     unchecked: u64,
     unaudited: u64,
+    undecided: u64,
+    excused: u64,
     simulated: SimDuration,
     features: usize,
     /// Properties only.
@@ -32,8 +34,8 @@ pub struct Leg {
 impl Leg {
     /// Of a search.
     pub fn of(searched: &Searched) -> Leg {
-        let Searched { runs, events, given_up, unchecked, unaudited, simulated, features, .. } =
-            *searched;
+        let Searched { runs, events, simulated, features, .. } = *searched;
+        let Searched { given_up, unchecked, unaudited, undecided, excused, .. } = *searched;
         let owned = |(name, count): (&&str, &u64)| ((*name).to_string(), *count);
         let hit = |(hit, count): (&Hit, &u64)| {
             (hit.kind.to_string(), hit.after.map(str::to_string), hit.first, *count)
@@ -49,6 +51,8 @@ impl Leg {
             given_up,
             unchecked,
             unaudited,
+            undecided,
+            excused,
             simulated,
             features,
             found,
@@ -83,6 +87,8 @@ impl Searched {
         self.given_up += leg.given_up;
         self.unchecked += leg.unchecked;
         self.unaudited += leg.unaudited;
+        self.undecided += leg.undecided;
+        self.excused += leg.excused;
         self.simulated = self.simulated.saturating_add(leg.simulated);
         self.features = self.features.max(leg.features);
         for (sums, more) in [

@@ -29,12 +29,17 @@ use crate::oracle::{Gap, Violation};
 use crate::runner::behaviour::{Behaviour, Hit};
 use crate::runner::{Judged, Session};
 
+/// Grows when a search draws or judges otherwise: what an older one has stored counts no more.
+pub const VERSION: u64 = 1;
+
 /// Branches in a round.
 const BRANCHES: u64 = 32;
 /// Futures of a branch.
 const FUTURES: u64 = 16;
 /// One branch in so many parts at a step that few runs take.
 const AT_A_STEP: u64 = 3;
+/// Who plays a part by then plays it in this design, however short the warm-up.
+const CAST_BY: SimDuration = SimDuration::from_secs(60);
 /// Of the runs that it gives up, a search keeps the first so many.
 const CIRCLING_MAX: usize = 16;
 
@@ -110,6 +115,10 @@ pub struct Searched {
     pub unchecked: u64,
     /// Runs in which acknowledged writes were not read back: their clients had died, say.
     pub unaudited: u64,
+    /// Runs that came to their horizon while a property still waited for something.
+    pub undecided: u64,
+    /// Runs that break a property without the planted bugs too, and are no findings.
+    pub excused: u64,
     /// Simulated time in them.
     pub simulated: SimDuration,
     /// Different features of behaviour; of several legs, the most that one saw.
@@ -166,6 +175,18 @@ impl Search<'_> {
         let mut reached = Palette { steps: none.0, crash_points: none.1, ..self.palette.clone() };
         let calm = (self.warm)(self.root);
         reached.messages.retain(|message| calm.may_say(message));
+        // Nor does anybody aim at a part that nobody plays in this design.
+        let later = caught(self.root, &[], || {
+            let mut later = calm.clone();
+            later.advance(calm.now() + CAST_BY);
+            later
+        })?;
+        for groups in
+            reached.expendable.iter_mut().chain([&mut reached.targets, &mut reached.others])
+        {
+            groups.retain(|group| calm.has_somebody_in(group) || later.has_somebody_in(group));
+        }
+        reached.expendable.retain(|groups| !groups.is_empty());
         let mut round = 0;
         while searched.runs < self.runs && !pool.stop.load(Ordering::Relaxed) {
             let left = (self.runs - searched.runs).div_ceil(FUTURES).min(BRANCHES);
@@ -310,6 +331,9 @@ impl Search<'_> {
         searched.unchecked += u64::from(judged.gaps.iter().any(gave_up));
         let unread = |gap: &Gap| matches!(gap, Gap::AuditIncomplete { .. });
         searched.unaudited += u64::from(judged.gaps.iter().any(unread));
+        let unseen = judged.gaps.iter().any(|gap| matches!(gap, Gap::Unseen { .. }));
+        searched.undecided += u64::from(unseen && !judged.given_up && judged.violations.is_empty());
+        searched.excused += u64::from(is_excused);
         searched.simulated += judged.ended_at.since(zero);
         for hit in judged.behaviour.hits() {
             *searched.hits.entry(*hit).or_default() += 1;

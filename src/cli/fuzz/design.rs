@@ -17,8 +17,8 @@ use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Aborted, Depth, Search, Searched};
 use crate::campaign::pool::{Panicked, Pool};
 use crate::engine::time::SimDuration;
+use crate::faults::Fault;
 use crate::faults::draw::Rare;
-use crate::faults::{Fault, Kind};
 use crate::oracle::sometimes::HEALED;
 use crate::runner::{Session, Watch};
 use crate::scenario::{Scenario, Vocabulary};
@@ -97,7 +97,7 @@ impl Design {
         let is_busy = 0 < searched.given_up && calm().is_some_and(|run| !run.lasts(HORIZON_MIN));
         let doubts = [
             (scenario.loads.is_empty(), "the design has no workload: nobody could miss it"),
-            (searched.hits.keys().all(|hit| hit.kind == Kind::Supervise.name()), "no fault struck"),
+            (searched.hits.is_empty(), "no fault struck"),
             (!searched.reached.contains_key(HEALED), "in no run did all faults heal"),
             (
                 calm().is_some_and(Session::goes_unasked),
@@ -105,10 +105,16 @@ impl Design {
             ),
             (is_busy, "the design is too busy to be watched for 25m: lower the workload's rate"),
             (searched.runs < 2 * searched.given_up, "most runs went in circles"),
+            (searched.runs < 2 * searched.unaudited, "in most runs not every write was read back"),
+            (searched.runs < 2 * searched.excused, "most runs fail without the planted bugs too"),
             (searched.runs < 100 * searched.unchecked, "a checker gave up in over 1 % of the runs"),
             (
                 scenario.run.horizon < HORIZON_MIN,
                 "what stays away shows only with a horizon of 25m",
+            ),
+            (
+                searched.runs < 10 * searched.undecided,
+                "over a tenth of the runs ended while something was awaited: lengthen run.horizon",
             ),
         ];
         Ok(doubts.into_iter().find_map(|(is_so, why)| is_so.then_some(why)))

@@ -142,8 +142,8 @@ impl Fuzz {
             return doubt.map_or(Ok(()), |why| Err(Finding::Inconclusive(why.to_string())));
         };
         let stored = design.store(found, &pool).map_err(Finding::of)?;
-        let (property, claim) = (found.violation.property.to_string(), &found.violation.claim);
-        Err(Finding::Broken { property, claim: claim.clone(), file: stored.path })
+        let property = found.violation.property.to_string();
+        Err(Finding::Broken { property, claim: stored.claim, file: stored.path })
     }
 }
 

@@ -25,7 +25,7 @@ use super::deadline::Deadline;
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, lines};
 use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Circling, Depth, Found, Searched};
+use crate::campaign::fuzz::{Circling, Depth, Found, Searched, VERSION};
 use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
@@ -200,7 +200,7 @@ impl FuzzArgs {
         let how = self.manner();
         let campaign = Campaign {
             command: self.reproduce(),
-            inputs: vec![design.read(&[])?.hash],
+            inputs: vec![design.read(&[])?.hash, VERSION],
             pieces: how.legs(),
             registry: &design.registry,
             out: (&self.out, &self.output.style),
@@ -222,9 +222,8 @@ impl FuzzArgs {
             searched.add(&counts, leg.found);
             self.keep_circling(&design, &leg.circling)?;
             for found in &searched.found[known..] {
-                let (path, broken) = (self.store(&design, found)?.path, &found.violation);
-                let replay = replay_of(&path);
-                complain(&format!("{}: {}\n  {replay}", broken.property, broken.claim));
+                let Stored { path, claim, .. } = self.store(&design, found)?;
+                complain(&format!("{}: {claim}\n  {}", found.violation.property, replay_of(&path)));
             }
             if pool.stop.load(Ordering::Relaxed) {
                 break;
@@ -303,6 +302,13 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let stored = searched.found.iter().map(|found| args.store(&design, found));
     let stored = stored.collect::<Result<Vec<_>, _>>();
     let stored = args.ci.or_tell(stored, &args.scenario, args.reproduce())?;
+    let has_all_runs = args.manner().runs <= searched.runs;
+    let was_to_stop = args.sweep.is_none() && (deadline.is_over() || has_all_runs);
+    let is_cut_short = stop.load(Ordering::Relaxed) && !was_to_stop;
+    let doubt = match searched.found.is_empty() {
+        true => is_cut_short.then_some("it was stopped").or(design.doubt(&searched)?),
+        false => None,
+    };
     match args.output.format {
         Format::Text => {
             let paint = args.output.paint();
@@ -321,8 +327,13 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             }
         }
         Format::Json => {
-            let files: Vec<_> = stored.iter().map(|one| one.path.display().to_string()).collect();
-            args.output.print(&report::pretty(&report::fuzz_json::searched(&searched, &files)));
+            let kept = Vec::from_iter(stored.iter().map(|one| report::fuzz_json::Kept {
+                file: one.path.display().to_string(),
+                claim: &one.claim,
+                faults: one.shrunk.case.plan.len(),
+            }));
+            let json = report::fuzz_json::searched(&searched, &kept, doubt);
+            args.output.print(&report::pretty(&json));
         }
     }
     args.keep_circling(&design, &searched.circling)?;
@@ -336,10 +347,6 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         args.ci.tell(&told)?;
         return Err(Failure::Status(1));
     }
-    let has_all_runs = args.manner().runs <= searched.runs;
-    let was_to_stop = args.sweep.is_none() && (deadline.is_over() || has_all_runs);
-    let is_cut_short = stop.load(Ordering::Relaxed) && !was_to_stop;
-    let doubt = is_cut_short.then_some("it was stopped").or(design.doubt(&searched)?);
     let but = doubt.map_or(String::new(), |why| format!(", but {why}"));
     let claim = format!("nothing found in {} runs{but}", searched.runs);
     let (name, file) = (design.reproduce.clone(), args.scenario.clone());
@@ -363,7 +370,7 @@ fn told(design: &Design, scenario: &Scenario, (found, stored): (&Found, &Stored)
         file,
         line,
         property: Some(found.violation.property.to_string()),
-        claim: found.violation.claim.clone(),
+        claim: stored.claim.clone(),
         reproduce: replay_of(&stored.path),
         fingerprint: report::run_json::hex(stored.record.history_digest),
     }

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::super::common::{complain, write_file};
 use super::super::{Failure, compare::models, files::Disk};
 use super::design::{Design, Manner};
+use crate::campaign::fuzz::VERSION;
 use crate::campaign::pool::Pool;
 use crate::report::plants_table::{Hunt, Row, table};
 use crate::scenario::FileReader;
@@ -34,9 +35,9 @@ pub(super) fn score(
     }
     let file = design.folder.join("plants.json");
     let mut known = read(&file);
-    // What other models have found says nothing of these.
+    // What other models or another search have found says nothing of these.
     let models: Vec<_> = models(&registry).into_iter().map(|(name, at)| name + &at).collect();
-    let models = models.join(",");
+    let models = format!("{},search{VERSION}", models.join(","));
     let mut hunts: BTreeMap<&str, Vec<Hunt>> = BTreeMap::new();
     let is_asked = |grade: &str| grades.is_empty() || grades.iter().any(|asked| asked == grade);
     for plant in plants.into_iter().filter(|plant| is_asked(plant.difficulty.name())) {

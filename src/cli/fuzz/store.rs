@@ -34,7 +34,9 @@ const SEEDS_MENDED: u64 = 8;
 pub(super) struct Stored {
     pub(super) path: PathBuf,
     pub(super) shrunk: Shrunk,
-    /// The run that the file tells of.
+    /// What is wrong in the run that the file tells of.
+    pub(super) claim: String,
+    /// That run.
     pub(super) record: Record,
     /// Whether its plan seems to break nothing of the kind without the releases' known faults.
     pub(super) is_known: bool,
@@ -137,8 +139,8 @@ impl Design {
         finding.digests = [hex(record.digest), hex(record.history_digest)];
         // The smaller run has other times, and perhaps other services.
         let again = record.violations.iter().find(|again| again.property == finding.property);
-        let claim = again.map_or(told[0], |again| &again.claim);
-        self.write(&shrunk.case, &finding, [claim, told[1]])?;
+        let claim = again.map_or(told[0], |again| &again.claim).to_string();
+        self.write(&shrunk.case, &finding, [&claim, told[1]])?;
         let breaks = |record: &Record| {
             record.violations.iter().any(|again| again.property == finding.property)
         };
@@ -152,7 +154,7 @@ impl Design {
             let mended = || which.simulate((*self.registry).clone(), Watch::default());
             is_known = is_known && !breaks(&mended()?.record);
         }
-        Ok(Stored { path, shrunk, record, is_known })
+        Ok(Stored { path, shrunk, claim, record, is_known })
     }
 }
 

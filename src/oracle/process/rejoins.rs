@@ -45,8 +45,8 @@ impl Checker for Rejoins {
         self.0.observe(entry, fact);
     }
 
-    fn waits(&self, now: SimTime) -> bool {
-        self.out().any(|(.., overdue)| overdue.is_awaited(now))
+    fn awaits(&self, now: SimTime) -> Option<&'static Property> {
+        self.out().any(|(.., overdue)| overdue.is_awaited(now)).then_some(&PROPERTY)
     }
 
     fn finish(&mut self, end: SimTime, findings: &mut Findings) {
@@ -64,14 +64,35 @@ impl Checker for Rejoins {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::engine::id::EventId;
     use crate::history::{Role, Term};
     use crate::oracle::members::after_the_grace;
+    use crate::oracle::{Gap, Names, Oracle};
 
     const ZK1: ProcessId = ProcessId(1);
     const ZK2: ProcessId = ProcessId(2);
 
     fn after_a_while(facts: &[(ProcessId, Fact)]) -> usize {
         after_the_grace(Rejoins::default(), facts)
+    }
+
+    #[test]
+    fn a_run_that_ends_within_the_grace_says_so() {
+        let (resource, term) = (ResourceName(0), Term(1));
+        let mut oracle = Oracle::new(Names::default());
+        for (by, fact) in [
+            (ZK1, Fact::RoleClaimed { resource, role: Role::Leader, term }),
+            (ZK2, Fact::RoleClaimed { resource, role: Role::Follower, term }),
+            (ZK2, Fact::RoleLost { resource, role: Role::Follower, term }),
+            (ProcessId::NOBODY, Fact::Healed),
+        ] {
+            let (at, event) = (SimTime::START + GRACE, EventId(1));
+            oracle.observe(&Stamped { at, by, event, note: fact.into() }, &fact);
+        }
+        assert_eq!(oracle.clone().finish(SimTime::START), (vec![], vec![]), "it was in the audit");
+        let (found, gaps) = oracle.finish(SimTime::START + GRACE.scaled(3, 2));
+        assert_eq!(found, []);
+        assert!(matches!(&gaps[..], [Gap::Unseen { what }] if what.starts_with(PROPERTY.name)));
     }
 
     #[test]

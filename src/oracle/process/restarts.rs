@@ -40,8 +40,10 @@ pub(crate) struct Restarts {
     /// When each last started or ended.
     turned: BTreeMap<ProcessId, SimTime>,
     started: BTreeMap<ProcessId, (SimTime, EventId)>,
-    /// Somebody did not last since all healed: a start that counts will tell.
-    struggles: bool,
+    /// Whose volume has lost something: no start of theirs counts, and none is waited for.
+    spoilt: BTreeSet<ProcessId>,
+    /// When somebody first did not last after all healed: a start that counts will tell.
+    struggled: Option<SimTime>,
 }
 
 impl Restarts {
@@ -62,6 +64,7 @@ impl Checker for Restarts {
         if *fact == Fact::Healed {
             self.healed.get_or_insert(entry.at);
         } else if let Fact::Started { intact } = *fact {
+            self.spoilt.extend((!intact).then_some(process));
             let was_dead = self.dead.remove(&process);
             let died = self.turned.get(&process).filter(|_| was_dead);
             let lately = died.is_none_or(|died| entry.at <= *died + GRACE);
@@ -82,16 +85,19 @@ impl Checker for Restarts {
                 findings.against(&PROPERTY, entry, event, claim);
             }
             let short = |started: &SimTime| entry.at < *started + SETTLING;
-            self.struggles |=
-                by_itself && self.healed.is_some() && self.turned.get(&process).is_some_and(short);
+            let counts = by_itself && self.healed.is_some() && !self.spoilt.contains(&process);
+            if counts && self.turned.get(&process).is_some_and(short) {
+                self.struggled.get_or_insert(entry.at);
+            }
             self.dead.insert(process);
             self.turned.insert(process, entry.at);
         }
     }
 
-    fn waits(&self, now: SimTime) -> bool {
+    fn awaits(&self, now: SimTime) -> Option<&'static Property> {
         let counts = |healed: SimTime| now < healed + ELECTING + SETTLING;
-        self.struggles && self.healed.is_some_and(counts)
+        (self.struggled.is_some_and(|at| at <= now) && self.healed.is_some_and(counts))
+            .then_some(&PROPERTY)
     }
 }
 
@@ -102,6 +108,20 @@ mod tests {
 
     const ZK1: ProcessId = ProcessId(1);
     const ZK2: ProcessId = ProcessId(2);
+
+    #[test]
+    fn nobody_waits_for_a_start_that_cannot_count() {
+        let awaits = |intact| {
+            let mut checker = Restarts::default();
+            for fact in [Fact::Healed, Fact::Started { intact }, Fact::Died { by_itself: true }] {
+                let (at, event) = (SimTime::START, EventId(1));
+                let entry = Stamped { at, by: ZK1, event, note: fact.into() };
+                checker.observe(&entry, &fact, &mut Findings::default());
+            }
+            checker.awaits(SimTime::START).is_some()
+        };
+        assert_eq!([true, false].map(awaits), [true, false]);
+    }
 
     #[test]
     fn catches_a_server_that_cannot_start_and_spares_one_that_misses_others() {

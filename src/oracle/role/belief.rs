@@ -85,8 +85,8 @@ impl Checker for Belief {
         }
     }
 
-    fn waits(&self, now: SimTime) -> bool {
-        self.overdue().is_awaited(now)
+    fn awaits(&self, now: SimTime) -> Option<&'static Property> {
+        self.overdue().is_awaited(now).then_some(&PROPERTY)
     }
 
     fn finish(&mut self, end: SimTime, findings: &mut Findings) {

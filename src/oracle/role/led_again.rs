@@ -55,8 +55,8 @@ impl Checker for LedAgain {
         }
     }
 
-    fn waits(&self, now: SimTime) -> bool {
-        self.overdue().any(|(_, overdue)| overdue.is_awaited(now))
+    fn awaits(&self, now: SimTime) -> Option<&'static Property> {
+        self.overdue().any(|(_, overdue)| overdue.is_awaited(now)).then_some(&PROPERTY)
     }
 
     fn finish(&mut self, end: SimTime, findings: &mut Findings) {

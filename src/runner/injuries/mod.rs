@@ -99,8 +99,8 @@ pub(super) struct Happened {
     pub(super) struck: Vec<SimTime>,
     pub(super) healed: Vec<SimTime>,
     pub(super) lines: Vec<(SimTime, (String, String))>,
-    /// Kinds of those that struck, and every process that was hit, those of hosts included.
-    pub(super) whom: Vec<(SimTime, &'static str, Vec<ProcessId>)>,
+    /// Kinds of those that struck, whether they are climates, and every process that was hit.
+    pub(super) whom: Vec<(SimTime, (&'static str, bool), Vec<ProcessId>)>,
     /// A design has to do without these from now on, though they live.
     pub(super) stopped_for_good: Vec<ProcessId>,
 }
@@ -316,7 +316,7 @@ impl Injuries {
         }
         let on_hosts = found.hosts.iter().flat_map(|host| world.processes_on(*host));
         let whom = found.processes.iter().copied().chain(on_hosts).collect();
-        happened.whom.push((now, state.fault.kind.name(), whom));
+        happened.whom.push((now, (state.fault.kind.name(), state.fault.is_climate()), whom));
         if (&state.fault.kind, &state.fault.until) == (&Kind::Stop, &End::Tolerated) {
             happened.stopped_for_good.extend(&found.processes);
         }
