@@ -1,6 +1,7 @@
 //! Returns: a service comes back within the grace that follows the last heal.
 //!
-//! Here: per service and group the first request served that was invoked after the heal.
+//! Here: per service and group the first read and the first write served that were invoked after
+//! the heal.
 //! Never here: which faults are expected to heal (the runner says when all have).
 //! Modelled on: TigerBeetle's liveness mode; Jepsen's final phase.
 
@@ -10,7 +11,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::note::Stamped;
 use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimTime;
-use crate::history::{Fact, OpId, Outcome, ServiceName, kind};
+use crate::history::{Action, Fact, OpId, Outcome, ServiceName, kind};
 use crate::oracle::{Checker, Evidence, Findings, GRACE, Gap, Property};
 
 /// See the file's first line.
@@ -20,12 +21,31 @@ pub const PROPERTY: Property = Property {
     source: "TigerBeetle's liveness mode; Jepsen's final phase",
 };
 
+#[derive(Clone, Copy, Debug)]
+struct Request {
+    invoked: SimTime,
+    by: ProcessId,
+    write: bool,
+}
+
 #[derive(Clone, Debug, Default)]
 struct Service {
     /// The first of these clients.
     client: ProcessId,
-    since: SmallMap<OpId, SimTime>,
-    returned: bool,
+    under_way: SmallMap<OpId, Request>,
+    /// Of reads and of writes, since the heal.
+    failed: [bool; 2],
+    returned: [bool; 2],
+}
+
+impl Service {
+    /// Its reads or its writes, if somebody wants them and only the others are served.
+    fn half_away(&self) -> Option<&'static str> {
+        let [reads, writes] = self.returned;
+        let away = usize::from(reads);
+        let hangs = || self.under_way.values().any(|request| request.write == reads);
+        (reads != writes && (self.failed[away] || hangs())).then_some(["read", "write"][away])
+    }
 }
 
 /// Requests under way, by service and group: one cluster does not answer for another.
@@ -37,43 +57,73 @@ pub(crate) struct Returns {
 
 impl Checker for Returns {
     fn hears(&self) -> &'static [u16] {
-        &[kind::INVOKED, kind::ENDED, kind::HEALED]
+        &[kind::INVOKED, kind::TOUCHED, kind::ENDED, kind::HEALED, kind::DIED]
     }
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let group = findings.names.groups.get(entry.by.index()).copied().unwrap_or_default();
         if *fact == Fact::Healed {
             self.healed = Some(entry.at);
-            self.services.values_mut().for_each(|service| service.returned = false);
+            for service in self.services.values_mut() {
+                (service.failed, service.returned) = Default::default();
+            }
         }
-        if let Fact::Invoked { service, op, .. } = *fact {
+        if let Fact::Died { .. } = fact {
+            for service in self.services.values_mut() {
+                service.under_way.retain(|_, request| request.by != entry.by);
+            }
+        }
+        if let Fact::Invoked { service, op, write, .. } = *fact {
             let service = self
                 .services
                 .entry((service, group))
                 .or_insert_with(|| Service { client: entry.by, ..Service::default() });
-            if !service.returned {
-                service.since.insert(op, entry.at);
+            let is_late = self.healed.is_some_and(|healed| healed + GRACE < entry.at);
+            if !(is_late || service.returned[1] && (write || service.returned[0])) {
+                service.under_way.insert(op, Request { invoked: entry.at, by: entry.by, write });
+            }
+        }
+        // What clients do to shared objects leaves nothing for an audit, and is invoked as a read.
+        if let Fact::Touched {
+            op, action: Action::Write | Action::Create | Action::Delete, ..
+        } = *fact
+        {
+            let mut services = self.services.values_mut();
+            if let Some(request) = services.find_map(|service| service.under_way.get_mut(&op)) {
+                request.write = true;
             }
         }
         if let Fact::Ended { service, op, outcome } = *fact {
             let Some(service) = self.services.get_mut(&(service, group)) else { return };
-            let Some(invoked) = service.since.remove(&op) else { return };
+            let Some(Request { invoked, write, .. }) = service.under_way.remove(&op) else {
+                return;
+            };
             let Some(healed) = self.healed else { return };
-            let in_time = healed <= invoked && entry.at <= healed + GRACE;
-            if matches!(outcome, Outcome::Served | Outcome::Refused) && in_time {
-                service.returned = true;
-                service.since = SmallMap::new();
+            let is_served = matches!(outcome, Outcome::Served | Outcome::Refused);
+            let is_late = healed + GRACE < entry.at;
+            if is_late || healed <= invoked {
+                let is_good = is_served && !is_late;
+                let so_far = if is_good { &mut service.returned } else { &mut service.failed };
+                so_far[usize::from(write)] = true;
             }
         }
+    }
+
+    /// A service that is wholly away keeps its run going by its outage.
+    fn awaits(&self, now: SimTime) -> Option<&'static Property> {
+        let is_half_away = || self.services.values().any(|service| service.half_away().is_some());
+        (now < self.healed? + GRACE && is_half_away()).then_some(&PROPERTY)
     }
 
     fn finish(&mut self, end: SimTime, findings: &mut Findings) {
         let Some(healed) = self.healed else { return };
         let by = healed + GRACE;
         for ((name, _), service) in &self.services {
-            if service.returned {
-                continue;
-            }
+            let unserved = match service.half_away() {
+                Some(kind) if by <= end => format!("no {kind}"),
+                None if service.returned == [false; 2] => "nothing".to_owned(),
+                Some(_) | None => continue,
+            };
             let groups = self.services.keys().filter(|(of, _)| of == name).count();
             let mut name = findings.names.service(*name).to_owned();
             if 1 < groups {
@@ -84,7 +134,7 @@ impl Checker for Returns {
                 findings.gaps.push(Gap::Unseen { what });
                 continue;
             }
-            let claim = format!("{name} served nothing between {healed} s, healed, and {by} s");
+            let claim = format!("{name} served {unserved} between {healed} s, healed, and {by} s");
             findings.violated(by, PROPERTY.name, Evidence { claim, events: vec![] });
         }
     }
@@ -93,7 +143,7 @@ impl Checker for Returns {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::history::ContentHash;
+    use crate::history::{ContentHash, ObjectName};
     use crate::oracle::judge;
 
     const SERVICE: ServiceName = ServiceName(0);
@@ -120,5 +170,30 @@ mod tests {
         assert_eq!(found[0].property, PROPERTY.name);
         let (found, gaps) = run(Outcome::Failed, 0);
         assert_eq!((found.len(), gaps.len()), (0, 1));
+    }
+
+    #[test]
+    fn catches_reads_that_hang_beside_writes_and_spares_those_of_a_dead_client() {
+        let (reader, content) = (ProcessId(2), ContentHash(0));
+        let asks = |op| Fact::Invoked { service: SERVICE, op, write: false, bytes: 0, content };
+        let (object, action) = (ObjectName(1), Action::Create);
+        let served = Fact::Ended { service: SERVICE, op: OpId(2), outcome: Outcome::Served };
+        let run = |last: Fact, pause: u64| {
+            let mut facts = vec![
+                (reader, asks(OpId(1))),
+                (ProcessId::NOBODY, Fact::Healed),
+                (ProcessId(1), asks(OpId(2))),
+                (ProcessId(1), Fact::Touched { op: OpId(2), object, action, content }),
+                (ProcessId(1), served),
+                (reader, last),
+            ];
+            facts.extend((0..pause).map(|_| (ProcessId(1), Fact::Started { intact: true })));
+            judge(Returns::default(), &facts)
+        };
+        let (grace, idle) = (GRACE.as_millis() / 1_000, Fact::Started { intact: true });
+        let (found, _) = run(idle, grace);
+        assert!(found[0].claim.contains("served no read"), "{found:?}");
+        assert_eq!(run(idle, 0).0, vec![]);
+        assert_eq!(run(Fact::Died { by_itself: false }, grace), (vec![], vec![]));
     }
 }
