@@ -186,14 +186,7 @@ const WHERE: &[(&str, &[&str])] = &[
     ),
     ("bootstrap", &["dfs.image.transfer-bootstrap-standby.bandwidthPerSec"]),
     ("hang-fresh", &["ipc.server.listen.queue.size"]),
-    (
-        "jn-behind",
-        &[
-            "dfs.journalnode.enable.sync",
-            "dfs.journalnode.sync.interval",
-            "hadr.journalnode.streams-segments",
-        ],
-    ),
+    ("jn-behind", &["dfs.journalnode.enable.sync", "dfs.journalnode.sync.interval"]),
     (
         "jn-majority",
         &[
@@ -207,7 +200,6 @@ const WHERE: &[(&str, &[&str])] = &[
     ("jn-wiped", &["hadr.journalnode.copies-version"]),
     ("jn-stop-loaded", &["dfs.qjournal.queued-edits.limit.mb", "hadr.namenode.edit-buffer"]),
     ("small-buffer", &["ipc.maximum.data.length"]),
-    ("files-of-two-blocks", &["hadr.namenode.commits-blocks"]),
     ("silent-new-epoch", &["dfs.qjournal.new-epoch.timeout.ms"]),
     ("silent-prepare", &["dfs.qjournal.prepare-recovery.timeout.ms"]),
     ("silent-accept", &["dfs.qjournal.accept-recovery.timeout.ms"]),

@@ -1,10 +1,10 @@
-//! Unfinished: what HDFS makes of half a segment, and of a block that has no byte.
+//! Unfinished: what HDFS makes of half a segment, half a block, and a lease that is lost.
 //!
 //! Here: what a case's `expect` cannot say of them.
 //! Never here: historic bugs (`planted`).
 //! Modelled on: Hadoop `TestFailureToReadEdits`, `TestLeaseRecovery`.
 
-use hadr::history::{Fact, Role};
+use hadr::history::{Fact, Outcome, Role};
 use hadr::runner::Watch;
 
 use crate::runs::Case;
@@ -43,4 +43,42 @@ fn a_last_block_of_which_nobody_has_a_byte_is_removed_and_its_file_closed() {
     let record = case.run(0);
     let expiries = record.moments.iter().filter(|moment| moment.name == "nn/lease-expired");
     assert_eq!((expiries.count(), record.exits.len()), (1, 0));
+}
+
+/// The first write to end when the writer goes on is the one whose file was taken.
+#[test]
+fn a_writer_whose_file_was_recovered_is_refused() {
+    let case = Case::load("data/writer-outlasts-its-lease", &[]).expect("a committed scenario");
+    let history =
+        case.open(0, Watch { history: true, ..Watch::default() }).finish_watched().history;
+    let late = history.iter().filter(|stamped| 115_000_000_000 < stamped.at.as_nanos());
+    let mut served = late.filter_map(|stamped| {
+        let Some(Fact::Ended { outcome, .. }) = Fact::read(&stamped.note) else { return None };
+        Some(outcome == Outcome::Served)
+    });
+    assert_eq!([served.next(), served.next()], [Some(false), Some(true)]);
+}
+
+#[test]
+fn a_packet_behind_a_recovery_spoils_no_copy() {
+    let case = Case::load("data/packet-behind-its-recovery", &[]).expect("a committed scenario");
+    assert_eq!(case.run(0).violations, []);
+}
+
+/// A broken copy that stayed in the way would have the NameNode find them lacking a second time.
+#[test]
+fn a_copy_that_broke_off_is_made_again() {
+    let record = Case::load("data/copy-breaks-off", &[]).expect("a committed scenario").run(0);
+    let lacking = record.moments.iter().filter(|moment| moment.name == "nn/copies-lacking");
+    assert_eq!(lacking.count(), 1);
+}
+
+#[test]
+fn distcp_passes_over_a_stump_of_its_source_and_replaces_its_own() {
+    let case = Case::load("data/stumps-and-distcp", &[]).expect("a committed scenario");
+    let record = case.open(0, Watch { census: true, ..Watch::default() }).finish();
+    let copied = record.moments.iter().filter(|moment| moment.name == "distcp/copied");
+    assert!(1 < copied.count());
+    let mut of_job = record.census.iter().filter(|row| row.from == "distcp1");
+    assert!(of_job.any(|row| row.kind == "ClientProtocol.delete"), "{:?}", record.census);
 }

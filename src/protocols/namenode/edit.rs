@@ -91,6 +91,7 @@ impl Mixer {
             }
             Change::UpdateBlock { file, block, generation } => [9, file.0, block.0, generation, 0],
             Change::AbandonBlock { file, block } => [10, file.0, block.0, 0, 0],
+            Change::ReassignLease { file } => [15, file.0, 0, 0, 0],
             Change::SetGenerationStamp(generation) => [11, generation, 0, 0, 0],
             Change::SetReplication { file, replication } => [14, file.0, replication.into(), 0, 0],
             Change::CreateSnapshot(name) => [12, name, 0, 0, 0],

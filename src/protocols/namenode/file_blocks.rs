@@ -49,6 +49,13 @@ impl Namespace {
         }
     }
 
+    /// Whether a file is closed and ends with that block. A recovery would have stamped it anew.
+    pub fn is_closed_at(&self, path: &[Name], last: Allocated) -> bool {
+        self.lookup(path).is_some_and(|file| {
+            file.kind == (Kind::File { complete: true }) && self.blocks.last_of(file.id) == last
+        })
+    }
+
     /// `addBlock`: the block behind `previous`. Who asks again gets the one that is there.
     ///
     /// # Errors
@@ -168,6 +175,7 @@ impl Namespace {
             | Change::Close { .. }
             | Change::Delete { .. }
             | Change::Rename { .. }
+            | Change::ReassignLease { .. }
             | Change::CreateSnapshot(_)
             | Change::DeleteSnapshot(_) => unreachable!("no change of blocks"),
         }

@@ -4,6 +4,7 @@
 //! Never here: where images lie, how they travel.
 //! Modelled on: Hadoop `FSImage`, `FSImageFormatProtobuf` (3.4.1).
 
+use super::leases::OpenFiles;
 use super::namespace::Namespace;
 use super::retry_cache::RetryCache;
 
@@ -14,14 +15,16 @@ pub struct Image {
     pub txid: u64,
     /// The tree.
     pub namespace: Namespace,
+    /// `FilesUnderConstructionSection`.
+    pub open_files: OpenFiles,
     /// Calls that may not be executed again; upstream does not save them.
     pub calls: Option<RetryCache>,
 }
 
 impl Image {
-    /// What a format writes: an empty tree beside the ballast that a scenario asks for.
-    pub fn formatted(base_inodes: u64) -> Image {
-        Image { txid: 0, namespace: Namespace::formatted(base_inodes), calls: None }
+    /// What a format writes: a tree that holds only the ballast that a scenario asks for.
+    pub fn formatted(namespace: Namespace) -> Image {
+        Image { txid: 0, namespace, open_files: OpenFiles::default(), calls: None }
     }
 
     /// Size on disk and on the wire, for so many bytes an inode.

@@ -17,6 +17,8 @@ pub struct InodeId(pub u64);
 
 /// `INodeId.ROOT_INODE_ID`.
 pub const ROOT: InodeId = InodeId(16_385);
+/// The content of a file that a recovery has closed: not what its writer meant it to hold.
+pub(super) const STUMP: u64 = u64::MAX;
 
 /// One component of a path, hashed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -76,7 +78,7 @@ pub enum Change {
         parent: InodeId,
         /// Under which name.
         name: Name,
-        /// Where its list of blocks ends, if the edits before may not tell; block 0: it is empty.
+        /// If a recovery closes it: where its list of blocks ends; block 0: it is empty.
         last: Option<Allocated>,
     },
     /// `OP_DELETE`, with all that lies below.
@@ -127,6 +129,11 @@ pub enum Change {
         file: InodeId,
         /// How many copies its blocks are to have.
         replication: u8,
+    },
+    /// `OP_REASSIGN_LEASE`: the NameNode takes an open file from its writer.
+    ReassignLease {
+        /// Which.
+        file: InodeId,
     },
     /// `OP_SET_GENSTAMP_V2`.
     SetGenerationStamp(u64),
@@ -390,7 +397,8 @@ impl Namespace {
                 Some(inode) if last.is_none_or(|last| self.blocks.end_with(inode.id, last)) => {
                     self.blocks.complete(inode.id);
                     let kind = Kind::File { complete: true };
-                    self.put((parent, name), Inode { kind, ..inode }).is_some()
+                    let content = if last.is_some() { STUMP } else { inode.content };
+                    self.put((parent, name), Inode { kind, content, ..inode }).is_some()
                 }
                 Some(_) | None => false,
             },
@@ -411,6 +419,7 @@ impl Namespace {
             | Change::AbandonBlock { .. }
             | Change::SetReplication { .. }
             | Change::SetGenerationStamp(_) => self.apply_to_blocks(change),
+            Change::ReassignLease { .. } => true, // the tree does not know who writes
             Change::CreateSnapshot(name) => {
                 self.snapshots.take(name, &self.children, self.inode_last)
             }

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeMap;
 
-use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, find};
+use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, STUMP, find};
 use super::shared_map::SharedMap;
 
 type Tree = SharedMap<(InodeId, Name), Inode>;
@@ -127,7 +127,8 @@ impl Namespace {
     }
 
     /// `getSnapshotDiffReport`, in order of paths' inodes; from nothing: all that there was; to
-    /// nothing: up to now. None: one of the snapshots is missing.
+    /// nothing: up to now. Files that their writers have not closed are left out. None:
+    /// one of the snapshots is missing.
     pub fn changed_between(&self, from: Option<u64>, to: Option<u64>) -> Option<Vec<Changed>> {
         let none = SharedMap::default();
         let old = from.map_or(Some(&none), |from| self.snapshots.tree(from))?;
@@ -145,7 +146,7 @@ impl Namespace {
         };
         let mut changed = Vec::new();
         for (key, inode) in below(new) {
-            let is_whole = inode.kind != Kind::File { complete: false };
+            let is_whole = inode.kind != Kind::File { complete: false } && inode.content != STUMP;
             if is_whole && old.get(key) != Some(&inode) {
                 let directory = new_names.get(&key.0).copied();
                 let path = directory.map(|directory| [directory, key.1]);
@@ -164,6 +165,21 @@ impl Namespace {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_file_that_a_recovery_has_closed_is_neither_whole_nor_copied() {
+        let mut tree = Namespace::formatted(0);
+        let path = [Name(1), Name(2)];
+        tree.create(&path, 7, false, |_| ()).unwrap();
+        let parent = tree.lookup(&path[..1]).unwrap().id;
+        assert!(tree.apply(Change::Close {
+            parent,
+            name: path[1],
+            last: Some(Default::default())
+        }));
+        assert_ne!(tree.lookup(&path).unwrap().content, 7);
+        assert_eq!(tree.changed_between(None, None), Some(vec![]));
+    }
 
     #[test]
     fn a_difference_tells_what_came_and_what_went() {

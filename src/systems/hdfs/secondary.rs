@@ -347,7 +347,10 @@ pub(super) fn merged(image: &Image, edits: &[Edit]) -> Option<Image> {
     for edit in edits.iter().filter(|edit| image.txid < edit.txid) {
         let fits = match edit.op {
             EditOp::StartLogSegment | EditOp::EndLogSegment => true,
-            EditOp::Change(change) => merged.namespace.apply(change),
+            EditOp::Change(change) => {
+                merged.open_files.apply(change, edit.call);
+                merged.namespace.apply(change)
+            }
         };
         if !fits || edit.txid != merged.txid + 1 {
             return None;

@@ -59,8 +59,8 @@ impl Event {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
     Live,
-    /// Its generation stamp, this one, is not the block's.
-    Corrupt(u64),
+    /// Its generation stamp is not the block's.
+    Corrupt,
     /// It is to go.
     Excess,
 }
@@ -69,6 +69,8 @@ pub(super) enum State {
 pub(super) struct Replica {
     pub(super) at: DatanodeId,
     pub(super) state: State,
+    /// As it was reported.
+    pub(super) generation: u64,
 }
 
 /// What a full report says of the copies that are good, and how many of them were known before.
@@ -226,8 +228,7 @@ impl BlockManager {
                 continue;
             }
             let known = self.replicas.get(copy.block).into_iter().flatten();
-            let mut known =
-                known.filter(|known| known.at == at && !matches!(known.state, State::Corrupt(_)));
+            let mut known = known.filter(|known| known.at == at && known.state != State::Corrupt);
             recount.copies += 1;
             recount.counted += u64::from(known.next().is_some());
         }
@@ -254,6 +255,7 @@ impl BlockManager {
         if self.rules.looks_at_each_edit {
             self.look_at_waiting(id, stored);
         }
+        self.remove_stale(id, stored);
         if stored.get(id).is_none_or(|block| block.complete) {
             // `addExpectedReplicasToPending`: whoever has it may not have said so yet.
             let mut coming = self.writing.remove(&id).unwrap_or_default();
@@ -261,6 +263,16 @@ impl BlockManager {
             self.redundancy.expect(id, coming, now);
         }
         self.look_at(id, stored);
+    }
+
+    /// `removeStaleReplicas`: a copy that was finished before its block got a new stamp.
+    fn remove_stale(&mut self, id: BlockId, stored: &StoredBlocks) {
+        let Some(block) = stored.get(id) else { return };
+        let is_stale = |of: &Replica| of.state == State::Live && of.generation < block.generation;
+        // Looked at first: to change them copies what forks of the world share.
+        if self.replicas.get(id).is_some_and(|all| all.iter().any(is_stale)) {
+            self.replicas.get_mut(id).expect("it has some").retain(|replica| !is_stale(replica));
+        }
     }
 
     /// `processQueuedMessagesForBlock`: behind one that must wait on, all others wait on.
@@ -335,7 +347,7 @@ impl BlockManager {
             }
         }
         if state == ReplicaState::Finalized {
-            self.set(copy.block, Replica { at, state: State::Live });
+            self.set(copy.block, Replica { at, state: State::Live, generation: copy.generation });
             self.look_at(copy.block, stored);
         }
     }
@@ -372,7 +384,7 @@ impl BlockManager {
     /// copy, anything else once there are enough.
     fn condemn(&mut self, at: DatanodeId, copy: Allocated, stored: &StoredBlocks) {
         let Some(block) = stored.get(copy.block) else { return };
-        self.set(copy.block, Replica { at, state: State::Corrupt(copy.generation) });
+        self.set(copy.block, Replica { at, state: State::Corrupt, generation: copy.generation });
         let all = self.replicas.get(copy.block).map_or(0, Vec::len);
         let (live, wanted) = (self.live(copy.block).count(), usize::from(block.replication));
         let is_old = copy.generation < block.generation;
@@ -425,7 +437,7 @@ impl BlockManager {
     /// `createLocatedBlock`: where a reader is sent; to what is held to be corrupt only if all is.
     pub fn locations(&self, id: BlockId) -> Vec<DatanodeId> {
         let all = self.replicas.get(id).map_or(&[][..], Vec::as_slice);
-        let is_good = |replica: &&Replica| !matches!(replica.state, State::Corrupt(_));
+        let is_good = |replica: &&Replica| replica.state != State::Corrupt;
         let has_good = all.iter().any(|replica| is_good(&replica));
         let shown = all.iter().filter(|replica| !has_good || is_good(replica));
         shown.map(|replica| replica.at).collect()

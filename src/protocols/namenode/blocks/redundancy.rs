@@ -229,7 +229,10 @@ impl BlockManager {
     fn remove_corrupt(&mut self, copy: Allocated) {
         let Some(replicas) = self.replicas.get_mut(copy.block) else { return };
         replicas.retain(|replica| {
-            let State::Corrupt(generation) = replica.state else { return true };
+            if replica.state != State::Corrupt {
+                return true;
+            }
+            let generation = replica.generation;
             self.redundancy.delete(replica.at, Allocated { generation, ..copy });
             false
         });

@@ -177,6 +177,22 @@ fn a_copy_that_missed_a_recovery_does_not_count_and_goes_at_once() {
     assert_eq!(*gone, [old], "what a failure has left");
 }
 
+#[test]
+fn a_copy_that_was_finished_before_a_recovery_counts_no_longer() {
+    let mut tree = Namespace::formatted(0);
+    tree.create(&PATH, 7, false, |_| ()).unwrap();
+    let old = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
+    let new = Allocated { generation: tree.next_generation(&PATH, |_| ()).unwrap(), ..old };
+    let mut manager = manager(Rules::HONEST);
+    for (node, copy) in [(0, old), (1, old), (1, new)] {
+        manager.events(DatanodeId(node), &[finished(copy)], tree.blocks());
+    }
+    assert_eq!(manager.live(old.block).count(), 2);
+    tree.update_block(&PATH, new, |_| ()).unwrap();
+    manager.applied(old.block, at(1), tree.blocks());
+    assert_eq!(manager.live(old.block).collect::<Vec<_>>(), [DatanodeId(1)]);
+}
+
 proptest! {
     /// Disks are wiped, DataNodes die and return, another NameNode takes over, and orders are
     /// carried out late. As long as a copy is left somewhere alive, there are three in the end, and

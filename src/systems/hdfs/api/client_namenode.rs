@@ -134,6 +134,8 @@ pub enum ClientRequest {
     Complete {
         /// Which.
         path: FilePath,
+        /// Its last block, as the caller has written it.
+        last: Allocated,
     },
     /// Where are the data of a file?
     GetBlockLocations {

@@ -41,11 +41,6 @@ pub enum JournalHttpMessage {
 
 /// Request line or status line and headers.
 const HEAD_BYTES: u32 = 400;
-/// Edits of one [`JournalHttpMessage::Part`] have about this size, so that a reader hears
-/// something while a long segment comes.
-pub const PART_BYTES: u64 = 1_048_576;
-/// The same where it matters how far a segment has come: the stock `io.file.buffer.size`.
-pub const STREAMED_PART_BYTES: u64 = 4_096;
 
 impl Interface for JournalHttp {
     const NAME: &'static str = "JournalHttp";

@@ -33,6 +33,15 @@ const REGISTRATION_PAUSE: SimDuration = SimDuration::from_secs(5);
 /// An actor's number among all of a DataNode.
 const ACTOR_BITS: u32 = 8;
 
+/// What a round of `offerService` does, in its order: each gets a turn, however long calls take.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Duty {
+    Heartbeat,
+    Events,
+    Recovered,
+    Report,
+}
+
 /// What it waits for an answer to.
 #[derive(Clone, Debug)]
 enum Asked {
@@ -51,6 +60,8 @@ enum Asked {
 pub(super) struct Actor {
     key: ConnectionKey,
     asked: Option<(CallId, Asked)>,
+    /// How far the round has come; none: the next begins.
+    done: Option<Duty>,
     registered: bool,
     sleeps: bool,
     heartbeat_due: bool,
@@ -75,6 +86,7 @@ impl Actor {
         Actor {
             key: ConnectionKey { server, user: 0, policy },
             asked: None,
+            done: None,
             registered: false,
             sleeps: false,
             heartbeat_due: true,
@@ -110,6 +122,18 @@ impl Actor {
         self.events.splice(0..0, events);
     }
 
+    /// What is left of this round, or the first of the next.
+    fn next_duty(&self) -> Option<Duty> {
+        let reports = self.lease != 0 || self.tells_all;
+        let duties = [
+            self.heartbeat_due.then_some(Duty::Heartbeat),
+            ((self.tells || reports) && !self.events.is_empty()).then_some(Duty::Events),
+            (!self.recovered.is_empty()).then_some(Duty::Recovered),
+            reports.then_some(Duty::Report),
+        ];
+        duties.into_iter().flatten().min_by_key(|duty| Some(*duty) <= self.done)
+    }
+
     /// `reRegister`: the NameNode has forgotten it. A standby need not hear old news.
     fn register_again(&mut self) {
         (self.registered, self.heartbeat_due, self.report_due) = (false, true, true);
@@ -136,28 +160,33 @@ impl Node {
         if actor.asked.is_some() || actor.sleeps {
             return;
         }
-        let (request, asked) = if !actor.registered {
-            (DatanodeRequest::RegisterDatanode, Asked::Register)
-        } else if std::mem::take(&mut actor.heartbeat_due) {
-            ctx.arm(self.options.heartbeat, Tag::with(tags::HEARTBEAT, number_of(pool, at)));
-            let wants_lease = actor.report_due && actor.lease == 0;
-            (DatanodeRequest::SendHeartbeat { copies, wants_lease }, Asked::Heartbeat)
-        } else if (actor.tells || actor.tells_all || actor.lease != 0) && !actor.events.is_empty() {
-            let events = std::mem::take(&mut actor.events);
-            actor.tells = false;
-            let told = events.clone().into();
-            (DatanodeRequest::BlockReceivedAndDeleted(told), Asked::Events(events))
-        } else if let Some(block) = actor.recovered.pop() {
-            (DatanodeRequest::CommitBlockSynchronization(block), Asked::Recovered)
-        } else if actor.lease != 0 {
-            let all = self.replicas.report(u32::try_from(pool).expect("nameservices are few"));
-            let (lease, all) = (actor.lease, all.into());
-            (DatanodeRequest::BlockReport { lease, all }, Asked::Report)
-        } else if std::mem::take(&mut actor.tells_all) {
-            let all = self.replicas.report(u32::try_from(pool).expect("nameservices are few"));
-            (DatanodeRequest::BlockReport { lease: 0, all: all.into() }, Asked::ExtraReport)
-        } else {
-            return;
+        actor.done = actor.next_duty().filter(|_| actor.registered);
+        let (request, asked) = match actor.done {
+            None if actor.registered => return,
+            None => (DatanodeRequest::RegisterDatanode, Asked::Register),
+            Some(Duty::Heartbeat) => {
+                actor.heartbeat_due = false;
+                ctx.arm(self.options.heartbeat, Tag::with(tags::HEARTBEAT, number_of(pool, at)));
+                let wants_lease = actor.report_due && actor.lease == 0;
+                (DatanodeRequest::SendHeartbeat { copies, wants_lease }, Asked::Heartbeat)
+            }
+            Some(Duty::Events) => {
+                let events = std::mem::take(&mut actor.events);
+                actor.tells = false;
+                let told = events.clone().into();
+                (DatanodeRequest::BlockReceivedAndDeleted(told), Asked::Events(events))
+            }
+            Some(Duty::Recovered) => {
+                let block = actor.recovered.pop().expect("it was due");
+                (DatanodeRequest::CommitBlockSynchronization(block), Asked::Recovered)
+            }
+            Some(Duty::Report) => {
+                let all = self.replicas.report(u32::try_from(pool).expect("nameservices are few"));
+                let (lease, all) = (actor.lease, all.into());
+                actor.tells_all &= lease != 0;
+                let asked = if lease == 0 { Asked::ExtraReport } else { Asked::Report };
+                (DatanodeRequest::BlockReport { lease, all }, asked)
+            }
         };
         actor.asked = Some((self.ipc.call(actor.key, request, ctx), asked));
     }
@@ -184,7 +213,7 @@ impl Node {
                     if let Asked::Events(events) = asked {
                         actor.tell_again(events);
                     }
-                    actor.sleeps = true;
+                    (actor.sleeps, actor.done) = (true, None);
                     ctx.arm(pause, Tag::with(tags::SLEEP, number_of(pool, at)));
                 }
             }

@@ -39,8 +39,6 @@ pub(super) struct Options {
     pub(super) report: SimDuration,
     pub(super) policy: CallPolicy,
     pub(super) syncs_on_close: bool,
-    /// A recovery finds out whether anybody has a byte of its block.
-    pub(super) recovers_empty_blocks: bool,
     pub(super) socket_timeout: SimDuration,
     pub(super) write_timeout: SimDuration,
     pub(super) block_bytes: u64,
@@ -56,7 +54,6 @@ impl Options {
             report: config.get(keys::DFS_BLOCKREPORT_INTERVAL_MSEC),
             policy: CallPolicy::generic(config),
             syncs_on_close: config.get(keys::DFS_DATANODE_SYNCONCLOSE),
-            recovers_empty_blocks: config.get(keys::HADR_NAMENODE_COMMITS_BLOCKS),
             socket_timeout: config.get(keys::DFS_CLIENT_SOCKET_TIMEOUT),
             write_timeout: config.get(keys::DFS_DATANODE_SOCKET_WRITE_TIMEOUT),
             block_bytes: config.get(keys::DFS_BLOCKSIZE),

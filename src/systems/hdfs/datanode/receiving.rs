@@ -13,7 +13,8 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::systems::hdfs::api::data_transfer::{
-    Allocated, DATA_PORT, Data, DataTransfer, READ_TIMEOUT_EXTENSION_MS, Stage, WriteBlock,
+    Allocated, DATA_PORT, Data, DataTransfer, PoolBlock, READ_TIMEOUT_EXTENSION_MS, Stage,
+    WriteBlock,
 };
 use crate::systems::hdfs::api::datanode_protocol::{Event, ReplicaState, Reported};
 
@@ -50,11 +51,14 @@ impl Node {
             return ctx.send::<DataTransfer>(conn, nothing);
         }
         let goes_on = matches!(stage, Stage::Recover | Stage::Close);
-        if !ctx.has_room() || (goes_on && self.replicas.part_of(block).is_none()) {
+        let lacks_it = goes_on && self.replicas.part_of(block).is_none();
+        if !ctx.has_room() || lacks_it || generation < self.newest_generation(block) {
             let bad = Some(ctx.me());
             return ctx.send::<DataTransfer>(conn, Data::SetUp { bad });
         }
-        if stage != Stage::Close {
+        self.stop_writers(block, generation, ctx);
+        // A copy of a whole block is `TEMPORARY` until it is finished: nobody hears of it.
+        if !matches!(stage, Stage::Close | Stage::Copy) {
             self.replicas.open(block, Replica { generation, content, bytes, blocks }, ctx);
             let copy = Allocated { block: block.block, generation };
             let event = Event::Has(Reported { copy, state: ReplicaState::BeingWritten });
@@ -77,6 +81,22 @@ impl Node {
         self.receivers.insert(conn, receiver);
         if mirror.is_none() {
             self.is_ready(conn, ctx);
+        }
+    }
+
+    /// `recoverCheck`: no copy goes back behind the stamp that it has, or is being given.
+    fn newest_generation(&self, block: PoolBlock) -> u64 {
+        let writes = self.receivers.values().map(|receiver| receiver.write);
+        let coming = writes.filter(|write| write.block == block).map(|write| write.generation);
+        let there = self.replicas.state_of(block).map(|(generation, _)| generation);
+        coming.chain(there).max().unwrap_or(0)
+    }
+
+    /// `ReplicaInPipeline.stopWriter`: what is on its way under an older stamp comes too late.
+    fn stop_writers(&mut self, block: PoolBlock, generation: u64, ctx: &mut Ctx<'_>) {
+        let is_older = |of: &Receiver| of.write.block == block && of.write.generation < generation;
+        while let Some((&conn, _)) = self.receivers.iter().find(|(_, of)| is_older(of)) {
+            self.break_off(conn, ctx);
         }
     }
 
@@ -164,7 +184,7 @@ impl Node {
         self.answer_end(conn, ctx);
     }
 
-    /// An `IOException` of its disk: whoever sends hears the connection end.
+    /// An `IOException`, as of its disk: whoever sends hears the connection end.
     fn break_off(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         self.stop_receiving(conn, ctx);
         ctx.close(conn);

@@ -64,7 +64,7 @@ impl Node {
             ConnEvent::Connected => {
                 let (_, targets) = nodes.split_first().expect("it is connected to one");
                 let (content, bytes, blocks) = (ContentHash::default(), 0, 1);
-                let (stage, needs_data) = (Stage::Close, self.options.recovers_empty_blocks);
+                let (stage, needs_data) = (Stage::Close, true);
                 let write = WriteBlock {
                     block,
                     generation,

@@ -176,6 +176,7 @@ impl Replicas {
     /// `finalizeBlock`: in the kernel's hands; only a sync makes it durable.
     pub(super) fn finish(&mut self, block: PoolBlock, replica: Replica, ctx: &mut Ctx<'_>) {
         self.open.remove(&block);
+        self.left_open.remove(&block);
         let at = ctx.records::<Entry>(FILE).map_or(0, |log| log.len());
         ctx.append(FILE, Entry { block, step: Step::Finished(replica), is_old: false });
         self.finished.insert(block, (replica, at));

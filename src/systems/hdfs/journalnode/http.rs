@@ -12,26 +12,26 @@ use super::HTTP_THROTTLE;
 use crate::engine::ctx::Ctx;
 use crate::engine::log::Log;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag};
-use crate::engine::time::SimDuration;
+use crate::engine::time::{Monotonic, SimDuration};
 use crate::protocols::namenode::edit::Edit;
 use crate::systems::hdfs::api::journal_http::{JournalHttp, JournalHttpMessage, WantedSegment};
 use crate::systems::hdfs::api::qjournal::JOURNAL_HTTP_PORT;
+
+/// `DataTransferThrottler` lets the bytes of so long go at once, and then waits for its end.
+const PERIOD: SimDuration = SimDuration::from_millis(500);
+/// A part of an answer holds the bytes of a period, within these: the stock `io.file.buffer.size`,
+/// and what lets a reader hear something while a long segment comes.
+const PART_BYTES: (u64, u64) = (4_096, 1_048_576);
 
 /// What remains of an answer: the file as it was opened, and the next edit.
 #[derive(Clone, Debug)]
 struct Body {
     edits: Log<Edit>,
     next: usize,
+    began: Monotonic,
+    sent_bytes: u64,
     /// The number of the pause that it is in.
     paused: Option<u64>,
-}
-
-/// How an answer is sent.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Pace {
-    pub(super) part_bytes: u64,
-    /// `DataTransferThrottler`: between two parts.
-    pub(super) pause: Option<SimDuration>,
 }
 
 /// A connection's input, understood.
@@ -44,16 +44,18 @@ pub(super) enum HttpStep {
 /// The accept side.
 #[derive(Clone, Debug)]
 pub(super) struct HttpServer {
-    pace: Pace,
+    period_bytes: u64,
     /// Counts pauses.
     pauses: u64,
     connections: BTreeMap<Conn, Option<Body>>,
 }
 
 impl HttpServer {
-    pub(super) fn listen(pace: Pace, ctx: &mut Ctx<'_>) -> HttpServer {
+    /// Each answer goes at `rate` bytes a second at most; 0 is no limit.
+    pub(super) fn listen(rate: u64, ctx: &mut Ctx<'_>) -> HttpServer {
         ctx.listen::<JournalHttp>(Port(JOURNAL_HTTP_PORT));
-        HttpServer { pace, pauses: 0, connections: BTreeMap::new() }
+        let period_bytes = if rate == 0 { u64::MAX } else { rate.div_ceil(2) };
+        HttpServer { period_bytes, pauses: 0, connections: BTreeMap::new() }
     }
 
     pub(super) fn on_connection(
@@ -96,7 +98,9 @@ impl HttpServer {
     pub(super) fn answer(&mut self, conn: Conn, edits: Option<Log<Edit>>, ctx: &mut Ctx<'_>) {
         match edits {
             Some(edits) => {
-                self.connections.insert(conn, Some(Body { edits, next: 0, paused: None }));
+                let began = ctx.now().monotonic;
+                let body = Body { edits, next: 0, began, sent_bytes: 0, paused: None };
+                self.connections.insert(conn, Some(body));
                 self.send_on(conn, ctx);
             }
             None => ctx.send::<JournalHttp>(conn, JournalHttpMessage::NotFound),
@@ -119,20 +123,22 @@ impl HttpServer {
             if body.paused.is_some() || ctx.is_blocked(conn) {
                 return;
             }
-            let mut bytes = 0;
+            let full = body.sent_bytes + self.period_bytes.clamp(PART_BYTES.0, PART_BYTES.1);
             let part: Arc<[Edit]> = body
                 .edits
                 .iter_from(body.next)
                 .take_while(|edit| {
-                    let fits = bytes < self.pace.part_bytes;
-                    bytes += u64::from(edit.bytes());
+                    let fits = body.sent_bytes < full;
+                    body.sent_bytes += if fits { u64::from(edit.bytes()) } else { 0 };
                     fits
                 })
                 .copied()
                 .collect();
             body.next += part.len();
             ctx.send::<JournalHttp>(conn, JournalHttpMessage::Part(part));
-            if let Some(pause) = self.pace.pause.filter(|_| body.next < body.edits.len()) {
+            let due = PERIOD.times(body.sent_bytes / self.period_bytes);
+            let pause = due.saturating_sub(ctx.now().monotonic.since(body.began));
+            if !pause.is_zero() && body.next < body.edits.len() {
                 self.pauses += 1;
                 body.paused = Some(self.pauses);
                 ctx.arm(pause, Tag::with(HTTP_THROTTLE, self.pauses));

@@ -142,7 +142,7 @@ impl Node {
         Node {
             server: IpcServer::listen(port, handlers, RPC_HANDLER, ctx)
                 .reading_up_to(options.data_length_max),
-            http: HttpServer::listen(options.pace, ctx),
+            http: HttpServer::listen(options.segment_rate, ctx),
             peers: IpcClient::new(PEER_CLIENT),
             journals: BTreeMap::new(),
             calls: Waiting::default(),

@@ -5,7 +5,6 @@
 //! Modelled on: Hadoop `JournalNode`, `DFSConfigKeys`; spans without a citable figure are
 //! assumptions and stand so in docs/MODELS.md, "journalnode".
 
-use super::http::Pace;
 use crate::clients::hadoop_ipc::{CallPolicy, listen_backlog};
 use crate::clients::hadoop_ipc_keys::IPC_MAXIMUM_DATA_LENGTH;
 use crate::engine::config::{Config, key_table};
@@ -13,7 +12,6 @@ use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
 use crate::history::ResourceName;
 use crate::protocols::qjm::journal::{JournalRules, JournalSettings};
-use crate::systems::hdfs::api::journal_http::{PART_BYTES, STREAMED_PART_BYTES};
 use crate::systems::hdfs::api::qjournal::JournalId;
 use crate::systems::hdfs::keys::{self, HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_MENDED};
 use crate::systems::hdfs::segment_fetch::FetchTimeouts;
@@ -112,7 +110,8 @@ pub(super) struct Options {
     pub(super) handlers: u32,
     pub(super) backlog: u32,
     pub(super) data_length_max: u64,
-    pub(super) pace: Pace,
+    /// Bytes a second of a segment that is fetched: those of an image. 0 is no limit.
+    pub(super) segment_rate: u64,
     pub(super) settings: JournalSettings,
     pub(super) sync_interval: Option<SimDuration>,
     pub(super) sync_timeouts: FetchTimeouts,
@@ -123,16 +122,6 @@ pub(super) struct Options {
     pub(super) call_work: SimDuration,
     pub(super) rare_call_work: SimDuration,
     pub(super) scan_work: SimDuration,
-}
-
-/// `GetJournalEditServlet` sends a segment as fast as an image may go.
-fn pace(config: &Config) -> Pace {
-    if !config.get(keys::HADR_JOURNALNODE_STREAMS_SEGMENTS) {
-        return Pace { part_bytes: PART_BYTES, pause: None };
-    }
-    let rate = config.get(keys::DFS_IMAGE_TRANSFER_BANDWIDTH_PER_SEC);
-    let pause = (rate != 0).then(|| SimDuration::from_secs(1).scaled(STREAMED_PART_BYTES, rate));
-    Pace { part_bytes: STREAMED_PART_BYTES, pause }
 }
 
 impl Options {
@@ -153,7 +142,7 @@ impl Options {
             handlers: u32::try_from(handlers).unwrap_or(u32::MAX).max(1),
             backlog: listen_backlog(config),
             data_length_max: config.get(IPC_MAXIMUM_DATA_LENGTH),
-            pace: pace(config),
+            segment_rate: config.get(keys::DFS_IMAGE_TRANSFER_BANDWIDTH_PER_SEC),
             settings: JournalSettings {
                 // HDFS-16659 came with 3.4.
                 rules: JournalRules { admits_lag: rules.admits_lag && !release_3_3, ..rules },

@@ -213,16 +213,6 @@ key_table! {
         sweep: (ms(0), ms(100)),
         mechanism: "hdfs/block-reports",
     }
-    /// Whether a writer may go on behind a block that has too few copies (`COMMITTED`), and a
-    /// recovery removes a last block of which nobody has a byte. Otherwise the writer waits, and
-    /// such a recovery does not end.
-    HADR_NAMENODE_COMMITS_BLOCKS: bool {
-        name: "hadr.namenode.commits-blocks",
-        unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
-        sweep: (false, true),
-        mechanism: "hdfs/pipeline",
-    }
     /// A NameNode's work on a copy in a report, under the namesystem lock; assumption.
     HADR_NAMENODE_REPORT_WORK: SimDuration {
         name: "hadr.namenode.report-work",

@@ -189,15 +189,6 @@ key_table! {
         sweep: (1, 64),
         mechanism: "hdfs/journalnode",
     }
-    /// Whether a segment travels in upstream's small parts, no faster than an image, and a NameNode
-    /// applies what it has of one that broke off. Otherwise it gets a segment whole or not at all.
-    HADR_JOURNALNODE_STREAMS_SEGMENTS: bool {
-        name: "hadr.journalnode.streams-segments",
-        unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
-        sweep: (false, true),
-        mechanism: "hdfs/journalnode",
-    }
     /// Limit of a transfer of a segment between JournalNodes; milliseconds. 0 is no limit.
     DFS_EDIT_LOG_TRANSFER_TIMEOUT: SimDuration {
         name: "dfs.edit.log.transfer.timeout",

@@ -140,7 +140,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         ctx.mark(marks::CHECKPOINT_STARTED.mark());
         let namespace = self.namespace.clone();
         let calls = self.options.rules.image_keeps_calls.then(|| self.retry_cache.clone());
-        let image = Arc::new(Image { txid: self.last_applied, namespace, calls });
+        let open_files = self.blocks.as_ref().map(|blocks| blocks.leases.files().clone());
+        let open_files = open_files.unwrap_or_default();
+        let image = Arc::new(Image { txid: self.last_applied, namespace, open_files, calls });
         let bytes = image.bytes(self.options.costs.image_inode_bytes);
         self.checkpointer.state = State::Saving { began, image };
         let tag = Tag::with(tags::CHECKPOINT_SAVE, serial);

@@ -23,6 +23,7 @@ use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{ContentHash, Fact, Position};
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::edit_log::QueueFull;
+use crate::protocols::namenode::leases::Holder;
 use crate::protocols::namenode::namespace::{Change, Inode, Kind, Name, ROOT, Refusal};
 use crate::protocols::namenode::retry_cache::{Admission, CallKey};
 use crate::protocols::namenode::snapshots::Changed;
@@ -369,7 +370,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             | ClientRequest::AbandonBlock { .. }
             | ClientRequest::Complete { .. } => {
                 let blocks = self.blocks.as_mut().ok_or(RemoteException::Other(NO_DATANODE))?;
-                return blocks.change(tree, (request, from), &mut log, ctx);
+                return blocks.change(tree, (request, from, Holder(client)), &mut log, ctx);
             }
             ClientRequest::GetFileInfo { .. }
             | ClientRequest::GetListing { .. }

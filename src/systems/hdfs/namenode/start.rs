@@ -49,8 +49,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         });
         if ctx.starts() == 1 && storage::newest(ctx).is_none() {
             // The world begins with formatted NameNodes; a wiped volume stays wiped.
-            let image = Image { txid: 0, namespace: self.setup.formatted(), calls: None };
-            let image = Arc::new(image);
+            let image = Arc::new(Image::formatted(self.setup.formatted()));
             ctx.append(storage::file(0), ImageRecord(image));
             ctx.sync(storage::file(0), Tag::new(tags::FORMATTED));
         }
@@ -92,6 +91,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             return self.format_journals(image.txid, ctx);
         }
         self.namespace = image.namespace.clone();
+        if let Some(blocks) = &mut self.blocks {
+            blocks.leases.load(&image.open_files, ctx.now().monotonic);
+        }
         if let Some(calls) = &image.calls {
             self.retry_cache.recall(calls, ctx.now().monotonic);
         }

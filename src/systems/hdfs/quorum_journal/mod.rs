@@ -341,16 +341,14 @@ impl QuorumJournal {
         let within = |edits: &[Edit]| -> Arc<[Edit]> {
             edits.iter().filter(|edit| wanted.contains(&edit.txid)).copied().collect()
         };
-        let streams = self.options.streams_segments;
         let (received, failure) = match result {
             Ok(edits) => (edits, FetchFailure::Broken), // if it is shorter than it was said to be
-            Err(failure) if streams => (fetch.into_received().into(), failure),
-            Err(failure) => (Arc::default(), failure),
+            Err(failure) => (fetch.into_received().into(), failure),
         };
         if received.last().is_some_and(|last| end.0 <= last.txid) {
             return self.events.push_back(QuorumEvent::Fetched(Ok(within(&received))));
         }
-        if streams && begun.len() < received.len() {
+        if begun.len() < received.len() {
             begun = received;
         }
         match others.pop_front() {

@@ -40,8 +40,6 @@ pub(super) struct Options {
     pub(super) writer: WriterSettings,
     pub(super) select: SelectSettings,
     pub(super) fetch: FetchTimeouts,
-    /// The beginning of a segment that broke off is handed on.
-    pub(super) streams_segments: bool,
     pub(super) policy: CallPolicy,
     /// getJournaledEdits is tried first where segments in progress count.
     pub(super) over_rpc: bool,
@@ -83,7 +81,6 @@ impl Options {
                 open: config.get(keys::DFS_QJOURNAL_HTTP_OPEN_TIMEOUT_MS),
                 read: config.get(keys::DFS_QJOURNAL_HTTP_READ_TIMEOUT_MS),
             },
-            streams_segments: config.get(keys::HADR_JOURNALNODE_STREAMS_SEGMENTS),
             policy: CallPolicy::generic(config),
             over_rpc: config.get(keys::DFS_HA_TAIL_EDITS_IN_PROGRESS),
         }

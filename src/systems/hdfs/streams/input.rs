@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::dfs_client::FILE_SYSTEM;
 use super::peer::{Heard, Peer};
 use super::peer_cache::PeerCache;
-use super::{Namenodes, PAUSE, StreamOptions};
+use super::{Namenodes, PAUSE, StreamOptions, content_of_block};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::{Failure, ProxyId};
 use crate::engine::ctx::Ctx;
@@ -167,7 +167,7 @@ impl InputStream {
     ) {
         self.call = None;
         match result {
-            Ok(ClientResponse::Locations(Some(blocks))) if !blocks.is_empty() => {
+            Ok(ClientResponse::Locations(Some(blocks))) if self.at < blocks.len() => {
                 self.blocks.clone_from(blocks);
                 self.read(cache, ctx);
             }
@@ -261,10 +261,11 @@ impl InputStream {
         if let Some(conn) = self.peer.release(ctx) {
             cache.put(self.node, conn, ctx);
         }
-        (self.at, self.offset) = (self.at + 1, 0);
-        if content != self.wanted.content {
+        (self.at, self.offset, self.failures) = (self.at + 1, 0, 0);
+        let is_last = self.at == self.blocks.len();
+        if content != content_of_block(self.wanted.content, is_last) {
             self.end(Found::Absent, ctx);
-        } else if self.at == self.blocks.len() {
+        } else if is_last {
             self.end(Found::Content, ctx);
         } else {
             self.read(cache, ctx);

@@ -22,6 +22,7 @@ use super::api::client_namenode::{ClientNamenode, ClientRequest};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::{ProxyId, RetryInvocationHandler};
 use crate::engine::ctx::Ctx;
+use crate::history::ContentHash;
 
 /// The kind of a stream's timer that ends its patience with a DataNode; its argument is the number
 /// of the stream.
@@ -48,4 +49,10 @@ impl Namenodes<'_> {
     fn ask(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
         self.calls.invoke(self.proxy, request.class(), request, ctx)
     }
+}
+
+/// What a block of a file holds. The last differs from the others, so a file that has lost its end
+/// does not read as whole.
+const fn content_of_block(file: ContentHash, is_last: bool) -> ContentHash {
+    if is_last { file } else { ContentHash(file.0 ^ 1) }
 }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::input::Found;
 use super::peer::{Heard, Peer};
-use super::{Namenodes, PAUSE, StreamOptions};
+use super::{Namenodes, PAUSE, StreamOptions, content_of_block};
 use crate::clients::hadoop_ipc::{CallId, RemoteException};
 use crate::clients::retry::{Failure, ProxyId};
 use crate::engine::ctx::Ctx;
@@ -80,6 +80,8 @@ pub(super) struct OutputStream {
     nodes: Nodes,
     /// DataNodes that have failed this stream.
     failed: Nodes,
+    /// One that has failed while the NameNode is told of the pipeline.
+    failed_meanwhile: Option<ProcessId>,
     acknowledged: u32,
     tries: u64,
     recoveries: u32,
@@ -114,6 +116,7 @@ impl OutputStream {
             previous: None,
             nodes: Nodes::default(),
             failed: Nodes::default(),
+            failed_meanwhile: None,
             acknowledged: 0,
             tries: 0,
             recoveries: 0,
@@ -160,7 +163,7 @@ impl OutputStream {
     }
 
     fn complete(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
-        let request = ClientRequest::Complete { path: self.path };
+        let request = ClientRequest::Complete { path: self.path, last: self.block };
         self.ask(State::Completing, request, namenodes, ctx);
     }
 
@@ -210,10 +213,11 @@ impl OutputStream {
                 let all_there = self.acknowledged == self.packets();
                 self.set_up(if all_there { Stage::Close } else { Stage::Recover }, ctx);
             }
-            (State::Updating, _) if self.acknowledged == self.packets() => {
-                self.end_block(namenodes, ctx);
-            }
-            (State::Updating, _) => self.stream(ctx),
+            (State::Updating, _) => match self.failed_meanwhile.take() {
+                _ if self.acknowledged == self.packets() => self.end_block(namenodes, ctx),
+                Some(bad) => self.recover(bad, namenodes, ctx),
+                None => self.stream(ctx),
+            },
             (State::Completing, ClientResponse::Done(true)) => self.end(true, ctx),
             (State::Completing, _) => self.pause(ctx),
             _ => self.end(false, ctx),
@@ -289,7 +293,7 @@ impl OutputStream {
                 Data::Write(WriteBlock {
                     block,
                     generation: self.block.generation,
-                    content: self.content,
+                    content: content_of_block(self.content, self.bytes_left == self.block_bytes()),
                     bytes: self.block_bytes(),
                     blocks: 1,
                     stage,
@@ -406,7 +410,9 @@ impl OutputStream {
                     self.end(false, ctx);
                 }
             }
-            State::SettingUp(_) | State::Streaming | State::Updating => {
+            // One thread streams and calls: it learns of that when its call has ended.
+            State::Updating => self.failed_meanwhile = Some(bad.unwrap_or(first)),
+            State::SettingUp(_) | State::Streaming => {
                 self.recover(bad.unwrap_or(first), namenodes, ctx);
             }
             State::Creating

@@ -50,17 +50,6 @@ for = "2s"
         ..KILLED
     },
     Small {
-        name: "files-of-two-blocks",
-        roles: "zookeeper = 3\njournalnode = 3\nnamenode = 2\nzkfc = 2\ndatanode = 3\n",
-        config: &[
-            ("hdfs", "dfs.blocksize", "32768"),
-            ("hdfs", "dfs.namenode.safemode.extension", "0"),
-            ("hdfs", "hadr.datanode.report-wake", "5"),
-        ],
-        load: FILES,
-        ..KILLED
-    },
-    Small {
         name: "writer-dies",
         horizon: "150s",
         roles: "zookeeper = 3\njournalnode = 3\nnamenode = 2\nzkfc = 2\ndatanode = 3\n",

@@ -13,7 +13,7 @@ use crate::engine::id::ProcessId;
 use crate::protocols::namenode::blocks::datanodes::DatanodeId;
 use crate::protocols::namenode::blocks::stored::BlockId;
 use crate::protocols::namenode::leases::Holder;
-use crate::protocols::namenode::namespace::{Change, Inode, Kind, Name, Namespace};
+use crate::protocols::namenode::namespace::{Change, Inode, Kind, Name, Namespace, Refusal};
 use crate::systems::hdfs::api::client_namenode::{
     ClientRequest, ClientResponse, LocatedBlock, NO_DATANODE, NOT_REPLICATED_YET,
 };
@@ -39,8 +39,7 @@ impl Blocks {
             self.manager.place((copies, writer), &excluded, now, draw)
         };
         let nodes: Nodes = chosen.into_iter().map(|id| self.process_of(id)).collect();
-        let needed = if self.options.commits_blocks { self.options.replication_min } else { 0 };
-        if nodes.len() < needed.max(1) {
+        if nodes.len() < self.options.replication_min.max(1) {
             Err(RemoteException::Other(NO_DATANODE))
         } else {
             Ok(nodes)
@@ -56,18 +55,20 @@ impl Blocks {
     pub(in super::super) fn change(
         &mut self,
         tree: &mut Namespace,
-        (request, from): (ClientRequest, ProcessId),
+        (request, from, holder): (ClientRequest, ProcessId, Holder),
         log: &mut dyn FnMut(Change),
         ctx: &Ctx<'_>,
     ) -> Answer {
+        let check_lease = |at| self.check_lease(&path(at), holder, tree);
         let done = match request {
             ClientRequest::AddBlock { path: at, previous, copies, excluded } => {
+                check_lease(at)?;
                 if previous.is_some_and(|previous| !self.may_go_on(&path(at), previous, tree)) {
                     return Err(RemoteException::Other(NOT_REPLICATED_YET));
                 }
                 let nodes = self.targets(copies.into(), from, excluded, ctx)?;
                 let is_open = |id: &BlockId| tree.blocks().get(*id).is_some_and(|b| !b.complete);
-                let done = previous.filter(|id| self.options.commits_blocks && is_open(id));
+                let done = previous.filter(is_open);
                 let block = tree.add_block(&path(at), previous, copies, log).map_err(exception)?;
                 if let Some(done) = done {
                     self.manager.commit(done, self.options.replication_min);
@@ -79,22 +80,30 @@ impl Blocks {
                 return Ok(ClientResponse::Located(located));
             }
             ClientRequest::UpdateBlockForPipeline { path: at } => {
+                check_lease(at)?;
                 let generation = tree.next_generation(&path(at), log).map_err(exception)?;
                 return Ok(ClientResponse::GenerationStamp(generation));
             }
             ClientRequest::UpdatePipeline { path: at, block, nodes } => {
+                check_lease(at)?;
                 self.expect(block.block, nodes);
                 tree.update_block(&path(at), block, log).map(|()| true)
             }
             ClientRequest::AbandonBlock { path: at, block } => {
+                check_lease(at)?;
                 tree.abandon_block(&path(at), block, log).map(|()| true)
             }
-            ClientRequest::Complete { path: at } => match tree.lookup(&path(at)) {
-                // Its writer has not heard the first answer.
-                Some(inode) if inode.kind == (Kind::File { complete: true }) => Ok(true),
-                Some(_) if !self.may_close(&path(at), tree) => Ok(false),
-                Some(_) | None => tree.complete(&path(at), log).map(|()| true),
-            },
+            // Its writer has not heard the first answer (HDFS-3031).
+            ClientRequest::Complete { path: at, last } if tree.is_closed_at(&path(at), last) => {
+                Ok(true)
+            }
+            ClientRequest::Complete { path: at, .. } => {
+                check_lease(at)?;
+                match self.may_close(&path(at), tree) {
+                    true => tree.complete(&path(at), log).map(|()| true),
+                    false => Ok(false),
+                }
+            }
             ClientRequest::Mkdirs { .. }
             | ClientRequest::Create { .. }
             | ClientRequest::Delete { .. }
@@ -116,6 +125,18 @@ impl Blocks {
             | ClientRequest::RenewLease => unreachable!("no change of blocks"),
         };
         done.map(ClientResponse::Done).map_err(exception)
+    }
+
+    /// `checkLease`: only who holds a file open may go on with it.
+    fn check_lease(
+        &self,
+        path: &[Name],
+        holder: Holder,
+        tree: &Namespace,
+    ) -> Result<(), RemoteException> {
+        let file = tree.lookup(path).ok_or(exception(Refusal::NotFound))?;
+        let is_its_own = self.leases.files().holder_of(file.id) == Some(holder);
+        if is_its_own { Ok(()) } else { Err(exception(Refusal::NotUnderConstruction)) }
     }
 
     /// `getAdditionalDatanode`: one more beside `existing`; none: there is nobody.
@@ -187,16 +208,18 @@ impl Blocks {
 
     /// `checkFileProgress`: whether a file may get a block behind `previous`.
     fn may_go_on(&self, path: &[Name], previous: BlockId, namespace: &Namespace) -> bool {
-        let Some(inode) = namespace.lookup(path).filter(|_| self.options.commits_blocks) else {
-            return self.may_close(path, namespace);
-        };
+        let Some(inode) = namespace.lookup(path) else { return true };
         namespace.blocks().of(inode.id).all(|id| previous <= id || !self.manager.is_committed(id))
     }
 
-    /// Whether every block of a file that is to be closed has copies enough.
+    /// Whether every block of a file that is to be closed has copies enough, or has had them.
     fn may_close(&self, path: &[Name], namespace: &Namespace) -> bool {
         let Some(inode) = namespace.lookup(path) else { return true };
-        let enough = |id| self.options.replication_min <= self.manager.live(id).count();
+        let is_complete = |id| namespace.blocks().get(id).is_some_and(|block| block.complete);
+        let enough = |id| {
+            (is_complete(id) && !self.manager.is_committed(id))
+                || self.options.replication_min <= self.manager.live(id).count()
+        };
         namespace.blocks().of(inode.id).all(enough)
     }
 }

@@ -7,12 +7,10 @@
 
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
-use crate::engine::time::{Monotonic, SimDuration};
+use crate::engine::time::SimDuration;
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::edit_log::QueueFull;
-use crate::protocols::namenode::leases::Holder;
 use crate::protocols::namenode::namespace::{Change, InodeId, Kind, Name};
-use crate::protocols::namenode::retry_cache::CallKey;
 use crate::protocols::namenode::transition::HaState;
 use crate::systems::hdfs::api::data_transfer::Allocated;
 use crate::systems::hdfs::api::datanode_protocol::Recovered;
@@ -32,28 +30,6 @@ impl super::Blocks {
         let could_tell = self.options.lease_hard_limit < now.since(self.hears_renewals_since);
         ctx.invariant("model/lease-outlives-a-failover", expired.is_empty() || could_tell);
         expired
-    }
-
-    /// What a change means for whoever holds files open.
-    pub(super) fn change_leases(&mut self, change: Change, call: Option<CallKey>, now: Monotonic) {
-        match change {
-            Change::Add { parent, name, inode, .. } => {
-                let holder = Holder(call.map_or(0, |call| call.client));
-                self.leases.open(holder, (inode, (parent, name)), now);
-            }
-            Change::Close { parent, name, .. } | Change::Delete { parent, name } => {
-                self.leases.close((parent, name));
-            }
-            Change::Rename { from, to } => self.leases.rename(from, to),
-            Change::Mkdir { .. }
-            | Change::AddBlock { .. }
-            | Change::UpdateBlock { .. }
-            | Change::AbandonBlock { .. }
-            | Change::SetReplication { .. }
-            | Change::CreateSnapshot(_)
-            | Change::DeleteSnapshot(_)
-            | Change::SetGenerationStamp(_) => {}
-        }
     }
 }
 
@@ -101,7 +77,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     fn release_lease(&mut self, file: InodeId, (parent, name): (InodeId, Name), ctx: &mut Ctx<'_>) {
         let is_open = |kind| kind == Kind::File { complete: false };
         let inode = self.namespace.child(parent, name).filter(|inode| is_open(inode.kind));
-        if inode.is_none_or(|inode| inode.id != file) {
+        if inode.is_none_or(|inode| inode.id != file) || !self.has_room_for_own() {
             return;
         }
         self.say(marks::LEASE_EXPIRED, file.0, ctx);
@@ -115,11 +91,12 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         };
         let (_, generation) = stored.next();
         if blocks.manager.recover(block, generation) {
-            self.log_own(&[Change::SetGenerationStamp(generation)], ctx);
+            let stamp = Change::SetGenerationStamp(generation);
+            self.log_own(&[stamp, Change::ReassignLease { file }], ctx);
         } else {
             // Nobody has anything of it.
-            let close = Change::Close { parent, name, last: None };
-            self.log_own(&[Change::AbandonBlock { file, block }, close], ctx);
+            self.log_own(&[Change::AbandonBlock { file, block }], ctx);
+            self.close_for_writer(file, (parent, name), ctx);
         }
     }
 
@@ -128,20 +105,17 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(super) fn end_recovery(&mut self, recovered: Recovered, ctx: &mut Ctx<'_>) {
         let Recovered { block: Allocated { block, generation }, is_empty } = recovered;
         let stored = self.namespace.blocks();
-        let blocks = self.blocks.as_mut().filter(|_| self.state == HaState::Active);
+        let may_log = self.state == HaState::Active && self.has_room_for_own();
+        let blocks = self.blocks.as_mut().filter(|_| may_log);
         let (Some(blocks), Some(file)) = (blocks, stored.get(block).map(|block| block.file)) else {
             return;
         };
-        let Some((parent, name)) = blocks.leases.place_of(file) else { return };
+        let Some((parent, name)) = blocks.leases.files().place_of(file) else { return };
         let change = match is_empty {
             true => Change::AbandonBlock { file, block },
             false => Change::UpdateBlock { file, block, generation },
         };
-        if !blocks.options.commits_blocks {
-            return self.log_own(&[change, Change::Close { parent, name, last: None }], ctx);
-        }
-        let has_room = self.edit_log.as_ref().is_some_and(|log| log.has_room(EDITS));
-        if !has_room || stored.last_of(file).block != block {
+        if stored.last_of(file).block != block {
             return;
         }
         blocks.manager.complete_recovered(block);
@@ -162,13 +136,17 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         if stored.of(file).any(|id| blocks.manager.is_committed(id)) {
             return;
         }
-        let last = blocks.options.commits_blocks.then(|| stored.last_of(file));
+        let last = Some(stored.last_of(file));
         self.log_own(&[Change::Close { parent: place.0, name: place.1, last }], ctx);
+    }
+
+    fn has_room_for_own(&self) -> bool {
+        self.edit_log.as_ref().is_some_and(|log| log.has_room(EDITS))
     }
 
     /// Changes that no client waits for, under the lock. A full queue leaves them for another time.
     pub(in super::super) fn log_own(&mut self, changes: &[Change], ctx: &mut Ctx<'_>) {
-        if !self.edit_log.as_ref().is_some_and(|log| log.has_room(EDITS)) {
+        if !self.has_room_for_own() {
             return;
         }
         for change in changes {

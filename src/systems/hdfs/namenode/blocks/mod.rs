@@ -42,7 +42,7 @@ pub(super) struct Blocks {
     options: BlocksOptions,
     manager: BlockManager,
     calls: DatanodeCalls,
-    leases: Leases,
+    pub(super) leases: Leases,
     /// Since when it hears that leases are renewed: its last promotion.
     hears_renewals_since: Monotonic,
     /// By process.
@@ -111,7 +111,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// A change of the namespace was made or replayed.
     pub(super) fn change_blocks(&mut self, change: Change, call: Option<CallKey>, now: Monotonic) {
         let Some(blocks) = &mut self.blocks else { return };
-        blocks.change_leases(change, call, now);
+        blocks.leases.apply(change, call, now);
         let touched: Vec<BlockId> = match change {
             Change::AddBlock { file, .. } | Change::SetReplication { file, .. } => {
                 self.namespace.blocks().of(file).collect()
@@ -130,6 +130,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             Change::Mkdir { .. }
             | Change::Add { .. }
             | Change::Rename { .. }
+            | Change::ReassignLease { .. }
             | Change::CreateSnapshot(_)
             | Change::SetGenerationStamp(_) => return,
         };
