@@ -120,3 +120,17 @@ fn the_cases_that_somebody_names_do_what_their_files_say() {
     let named = std::env::var(NAMED_CASES).unwrap_or_default();
     check_all(named.split_whitespace().map(PathBuf::from).collect(), u64::MAX);
 }
+
+/// `expect` can say when a note is first heard, not that it is heard no more.
+#[test]
+fn what_is_settled_does_not_come_up_again() {
+    for (name, seed, note, times) in [
+        ("data/copy-breaks-off", 0, "nn/copies-lacking", 1),
+        ("kudu/power-lost-behind-an-eviction", 1, "kudu/adds", 1),
+        ("postgresql/a-reign-without-a-write", 0, "db/diverged", 0),
+    ] {
+        let record = Case::load(name, &[]).expect("a committed scenario").run(seed);
+        let heard = record.moments.iter().filter(|moment| moment.name == note);
+        assert_eq!(heard.count(), times, "{name}: {note}");
+    }
+}

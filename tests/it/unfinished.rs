@@ -65,14 +65,6 @@ fn a_packet_behind_a_recovery_spoils_no_copy() {
     assert_eq!(case.run(0).violations, []);
 }
 
-/// A broken copy that stayed in the way would have the NameNode find them lacking a second time.
-#[test]
-fn a_copy_that_broke_off_is_made_again() {
-    let record = Case::load("data/copy-breaks-off", &[]).expect("a committed scenario").run(0);
-    let lacking = record.moments.iter().filter(|moment| moment.name == "nn/copies-lacking");
-    assert_eq!(lacking.count(), 1);
-}
-
 #[test]
 fn distcp_passes_over_a_stump_of_its_source_and_replaces_its_own() {
     let case = Case::load("data/stumps-and-distcp", &[]).expect("a committed scenario");

@@ -120,6 +120,8 @@ pub struct Status {
     pub diverged: bool,
     /// Processes that copy it, as PostgreSQL shows them.
     pub standbys: Vec<u32>,
+    /// Those of them that have all from before its commits began to wait for whom they do now.
+    pub ready: Vec<u32>,
 }
 
 /// One transaction of the log.

@@ -97,6 +97,8 @@ pub type Reached = [u64; 3];
 pub struct Standbys {
     level: Level,
     wanted: Wanted,
+    /// The last transaction from before these were wanted.
+    since: u64,
     reached: BTreeMap<Standby, Reached>,
     waiting: VecDeque<u64>,
 }
@@ -104,7 +106,7 @@ pub struct Standbys {
 impl Standbys {
     /// Of a primary that nobody copies yet.
     pub const fn new(level: Level, wanted: Wanted) -> Standbys {
-        Standbys { level, wanted, reached: BTreeMap::new(), waiting: VecDeque::new() }
+        Standbys { level, wanted, since: 0, reached: BTreeMap::new(), waiting: VecDeque::new() }
     }
 
     /// Up to where the wanted ones have come.
@@ -170,9 +172,15 @@ impl Standbys {
         self.reached.keys().copied()
     }
 
-    /// Others are wanted from now on.
-    pub fn want(&mut self, wanted: Wanted) -> Vec<u64> {
-        self.wanted = wanted;
+    /// Who has on its disk all that was committed without waiting for it (Patroni's
+    /// `_ready_replicas`).
+    pub fn ready(&self) -> impl Iterator<Item = Standby> {
+        self.reached.iter().filter(|(_, reached)| self.since <= reached[1]).map(|(who, _)| *who)
+    }
+
+    /// Others are wanted for what follows the transaction `last`.
+    pub fn want(&mut self, wanted: Wanted, last: u64) -> Vec<u64> {
+        (self.wanted, self.since) = (wanted, last);
         self.release()
     }
 }
@@ -214,7 +222,7 @@ mod tests {
         assert_eq!(standbys.heard(2, [2, 1, 0]), [1]);
         standbys.gone(2);
         assert!(standbys.logged(3));
-        assert_eq!(standbys.want(Wanted::NOBODY), [2, 3]);
+        assert_eq!(standbys.want(Wanted::NOBODY, 3), [2, 3]);
         assert!(!standbys.logged(4));
     }
 }

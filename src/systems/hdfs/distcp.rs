@@ -470,11 +470,10 @@ impl Process for DistCp {
             Input::Connection(conn, event) => {
                 let taken = self.hdfs.on_connection(conn, event, ctx);
                 if let (false, ConnEvent::Message(slot)) = (taken, event) {
-                    if ctx.is::<CopyJob>(slot) {
-                        ctx.take::<CopyJob>(slot);
-                        self.on_asked(Some(conn), ctx);
-                    } else {
+                    if !ctx.is::<CopyJob>(slot) {
                         ctx.discard(slot); // it comes after its connection was given up
+                    } else if ctx.take::<CopyJob>(slot) == JobMessage::Run {
+                        self.on_asked(Some(conn), ctx);
                     }
                 }
             }

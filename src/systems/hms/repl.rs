@@ -195,7 +195,7 @@ impl HiveRepl {
 
     fn on_called(&mut self, called: Called, ctx: &mut Ctx<'_>) {
         match (self.doing, called.reply) {
-            (_, None | Some(HmsResponse::MetaException)) => {
+            (_, None | Some(HmsResponse::MetaException | HmsResponse::InvalidObject)) => {
                 self.doing = Doing::Nothing;
                 ctx.note(Fact::Noted { name: FAILED.note(), fields: [0; 4] });
             }

@@ -187,9 +187,10 @@ impl Process for KuduBackup {
             Input::Timer(tag) if tag.kind < TARGET => self.source.on_timer(tag, ctx),
             Input::Timer(tag) => self.target.on_timer(tag, ctx),
             Input::Connection(conn, ConnEvent::Message(slot)) if ctx.is::<CopyJob>(slot) => {
-                ctx.discard(slot);
-                self.asking.push(conn);
-                self.begin(ctx);
+                if ctx.take::<CopyJob>(slot) == JobMessage::Run {
+                    self.asking.push(conn);
+                    self.begin(ctx);
+                }
             }
             Input::Connection(conn, event) => {
                 let is_own = self.source.on_connection(conn, event, ctx)

@@ -38,6 +38,17 @@ pub(super) struct CatalogOptions {
     pub(super) replicas: usize,
 }
 
+/// `AsyncAddReplicaTask`, `AsyncEvictReplicaTask`: tried again with each heartbeat, while it finds
+/// no server or gets no answer.
+#[derive(Clone, Debug)]
+struct Task {
+    located: Located,
+    remedy: Remedy,
+    since: Monotonic,
+    is_sent: bool,
+    is_noted: bool,
+}
+
 /// A master's knowledge.
 #[derive(Clone, Debug)]
 pub(super) struct Catalog {
@@ -48,15 +59,15 @@ pub(super) struct Catalog {
     newest: BTreeMap<Tablet, Arc<Located>>,
     /// When it last heard each tablet server.
     heard: BTreeMap<Server, Monotonic>,
-    /// `AsyncAddReplicaTask`s that have found no server yet, and since when.
-    wanting: BTreeMap<Tablet, (Located, Monotonic)>,
+    /// Until the tablet's leader reports again.
+    tasks: BTreeMap<Tablet, Task>,
     draws: u64,
 }
 
 impl Catalog {
     pub(super) fn new(options: CatalogOptions) -> Catalog {
         let (tablets, newest, heard) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Catalog { options, tablets, newest, heard, wanting: BTreeMap::new(), draws: 0 }
+        Catalog { options, tablets, newest, heard, tasks: BTreeMap::new(), draws: 0 }
     }
 
     /// Each replica of a tablet, and whether it leads. Empty: nobody ever has.
@@ -70,7 +81,7 @@ impl Catalog {
 
     pub(super) fn takes_over(&mut self) {
         self.newest.clone_from(&self.tablets);
-        self.wanting.clear();
+        self.tasks.clear();
     }
 
     pub(super) fn heard(&mut self, from: Server, ctx: &Ctx<'_>) {
@@ -144,11 +155,13 @@ impl Catalog {
         for report in reports {
             self.look_at_one(from, report, consensus, ctx);
         }
-        for (tablet, (located, since)) in std::mem::take(&mut self.wanting) {
-            let goes_on = ctx.now().monotonic.since(since) < TASK_MAX;
-            if goes_on && !self.mends(&located, Remedy::Add, consensus, ctx) {
-                self.wanting.insert(tablet, (located, since));
-            }
+        for tablet in std::mem::take(&mut consensus.unchanged) {
+            self.tasks.entry(tablet).and_modify(|task| task.is_sent = false);
+        }
+        let now = ctx.now().monotonic;
+        let is_due = |task: &&Task| !task.is_sent && now.since(task.since) < TASK_MAX;
+        for task in self.tasks.values().filter(is_due).cloned().collect::<Vec<_>>() {
+            self.carry_out(task, consensus, ctx);
         }
     }
 
@@ -177,25 +190,19 @@ impl Catalog {
         }
         if new.leader == Some(from) && !is_changing {
             let members: Vec<_> = new.config.members.iter().copied().zip(health).collect();
-            self.wanting.remove(&tablet);
-            if let Some(remedy) = remedy(&members, from, self.options.replicas)
-                && !self.mends(&new, remedy, consensus, ctx)
-            {
-                self.wanting.insert(tablet, (new, ctx.now().monotonic));
+            self.tasks.remove(&tablet);
+            if let Some(remedy) = remedy(&members, from, self.options.replicas) {
+                let since = ctx.now().monotonic;
+                let task = Task { located: new, remedy, since, is_sent: false, is_noted: false };
+                self.carry_out(task, consensus, ctx);
             }
         }
     }
 
-    /// `false`: there is no server for another replica.
-    fn mends(
-        &mut self,
-        located: &Located,
-        remedy: Remedy,
-        consensus: &mut Consensus,
-        ctx: &mut Ctx<'_>,
-    ) -> bool {
-        let Located { tablet, leader, ref config, .. } = *located;
-        let change = match remedy {
+    /// Gives the leader its order, unless there is no server for another replica.
+    fn carry_out(&mut self, mut task: Task, consensus: &mut Consensus, ctx: &mut Ctx<'_>) {
+        let Located { tablet, leader, ref config, .. } = task.located;
+        let change = match task.remedy {
             Remedy::Evict(server) => Some((EVICTS, server, Change::Remove(server))),
             Remedy::Add => {
                 let existing: Vec<Server> = config.members.iter().map(|one| one.server).collect();
@@ -206,11 +213,15 @@ impl Catalog {
                 extra.map(|server| (ADDS, server, Change::Add(server)))
             }
         };
-        let (Some(leader), Some((note, server, change))) = (leader, change) else { return false };
-        let fields = [server.0.into(), tablet.into(), 0, 0];
-        ctx.note(Fact::Noted { name: note.note(), fields });
-        consensus.order(leader, Ask::Change(tablet, change, config.index), ctx);
-        true
+        if let (Some(leader), Some((note, server, change))) = (leader, change) {
+            if !std::mem::replace(&mut task.is_noted, true) {
+                let fields = [server.0.into(), tablet.into(), 0, 0];
+                ctx.note(Fact::Noted { name: note.note(), fields });
+            }
+            consensus.order(leader, Ask::Change(tablet, change, config.index), ctx);
+            task.is_sent = true;
+        }
+        self.tasks.insert(tablet, task);
     }
 }
 

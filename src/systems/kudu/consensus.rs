@@ -95,6 +95,8 @@ enum Asked {
     Vote(Tablet, Server, Ballot),
     Fetch(Tablet),
     Heartbeat(ProcessId),
+    /// A master's order to change a group: without an answer it is given again.
+    Change(Tablet),
     /// Whatever comes of it shows in the next report.
     Order,
 }
@@ -103,6 +105,8 @@ enum Asked {
 #[derive(Clone)]
 pub(super) struct Consensus {
     pub(super) options: Arc<ConsensusOptions>,
+    /// Of a master: tablets whose leader has not answered an order to change the group.
+    pub(super) unchanged: Vec<Tablet>,
     calls: Calls<ConsensusService>,
     asked: SmallMap<u32, Asked>,
     pub(super) replicas: BTreeMap<Tablet, Hosted>,
@@ -121,6 +125,7 @@ impl Consensus {
     /// Of a server that starts: replicas are where it left them.
     pub(super) fn start(options: Arc<ConsensusOptions>, ctx: &mut Ctx<'_>) -> Consensus {
         let mut consensus = Consensus {
+            unchanged: Vec::new(),
             options,
             calls: Calls::new(CALLS),
             asked: SmallMap::new(),
@@ -193,9 +198,11 @@ impl Consensus {
     fn ask(&mut self, to: ProcessId, ask: Ask, asked: Asked, ctx: &mut Ctx<'_>) {
         let patience = match asked {
             Asked::Fetch(_) => COPY_MAX,
-            Asked::Update(..) | Asked::Vote(..) | Asked::Order | Asked::Heartbeat(_) => {
-                self.options.rpc_timeout
-            }
+            Asked::Update(..)
+            | Asked::Vote(..)
+            | Asked::Change(_)
+            | Asked::Order
+            | Asked::Heartbeat(_) => self.options.rpc_timeout,
         };
         let call = self.calls.call((to, CONSENSUS_PORT), ask, patience, ctx);
         self.asked.insert(call, asked);
@@ -203,7 +210,9 @@ impl Consensus {
 
     /// A master tells a tablet server what to do.
     pub(super) fn order(&mut self, to: Server, order: Ask, ctx: &mut Ctx<'_>) {
-        self.ask(ProcessId(to.0), order, Asked::Order, ctx);
+        let asked =
+            if let Ask::Change(tablet, ..) = order { Asked::Change(tablet) } else { Asked::Order };
+        self.ask(ProcessId(to.0), order, asked, ctx);
     }
 
     /// A tablet server tells a master how it is.
@@ -312,7 +321,8 @@ impl Consensus {
                 self.masters.push_back((master, Some(leads)));
             }
             (Asked::Heartbeat(master), _) => self.masters.push_back((master, None)),
-            (Asked::Fetch(_) | Asked::Order, _) => {}
+            (Asked::Change(_), Ended::Answered(_)) | (Asked::Fetch(_) | Asked::Order, _) => {}
+            (Asked::Change(tablet), _) => self.unchanged.push(tablet),
         }
     }
 

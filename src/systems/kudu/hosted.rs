@@ -142,7 +142,14 @@ impl Hosted {
         // The standing may be older than the log if neither was synced.
         standing.term = standing.term.max(log.last().map_or(0, |entry| entry.id.term));
         let done = log.iter().take(usize::try_from(committed).expect("a log fits"));
-        let done = done.cloned().collect();
+        let done: Vec<Entry<Op>> = done.cloned().collect();
+        for entry in &done {
+            if let Content::Config(group) = &entry.content
+                && standing.config.index < group.index
+            {
+                standing.config = group.clone();
+            }
+        }
         let hosted = Hosted {
             replica: Replica::new((server(ctx.me()), options.settings), standing, log, committed),
             tablet,
@@ -175,8 +182,16 @@ impl Hosted {
         ctx.note(Fact::RoleLost { resource, role, term });
     }
 
+    fn steps_down(&self, ctx: &mut Ctx<'_>) {
+        self.loses(Role::Leader, self.leads_in, ctx);
+        self.claims(Role::Follower, ctx);
+    }
+
     /// `DeleteTablet`, all but its standing: a vote that was given stays given.
     pub(super) fn removes(&self, ctx: &mut Ctx<'_>) {
+        if self.replica.is_leading() {
+            self.steps_down(ctx);
+        }
         ctx.cancel(self.watch);
         self.beats.values().for_each(|beat| {
             ctx.cancel(*beat);
@@ -277,8 +292,7 @@ impl Hosted {
                 return Some(Stage::Heard(Heard::Leads));
             }
             Effect::StepsDown => {
-                self.loses(Role::Leader, self.leads_in, ctx);
-                self.claims(Role::Follower, ctx);
+                self.steps_down(ctx);
             }
             Effect::Changed => return Some(Stage::Heard(Heard::Changed)),
             Effect::Exit(reason) => ctx.exit(reason),

@@ -41,10 +41,11 @@ pub(super) fn span(ctx: &Ctx<'_>) -> SimDuration {
     restore.map_or(SimDuration::ZERO, |Restore(takes)| *takes)
 }
 
-/// Whether a transaction is the mistake: nothing else takes rows away.
+/// A row that only the mistake touches: people know theirs when they see it in the log.
+const MISTAKE: Row = Row { table: u16::MAX, id: 0 };
+
 fn is_mistake(transaction: &Transaction) -> bool {
-    let mut changes = transaction.changes.iter();
-    changes.len() > 0 && changes.all(|(_, content)| content.is_none())
+    transaction.changes.last().is_some_and(|(row, _)| *row == MISTAKE)
 }
 
 /// Where it stands in a log.
@@ -75,7 +76,7 @@ impl Node {
         let rows = self.store.scan(Row { table, id: 0 }).take_while(|(row, _)| row.table == table);
         let rows: Vec<Row> = rows.map(|(row, _)| row).collect();
         ctx.note(Fact::Noted { name: DAMAGED.note(), fields: [rows.len() as u64, 0, 0, 0] });
-        for row in rows {
+        for row in rows.into_iter().chain([MISTAKE]) {
             self.store.change(trx, row, None);
         }
         self.commit(None, trx, ctx);

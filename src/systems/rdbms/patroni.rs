@@ -137,6 +137,8 @@ pub(super) struct Patroni {
     last: u64,
     /// Whom it has told its server to wait for.
     wanted: Option<Standby>,
+    /// It has asked its server whether that one has caught up.
+    is_naming: bool,
 }
 
 fn word_of(sync: SyncState) -> u64 {
@@ -176,6 +178,7 @@ impl Patroni {
             sync: SyncState::default(),
             last: 0,
             wanted: None,
+            is_naming: false,
         }
     }
 
@@ -364,8 +367,14 @@ impl Patroni {
         if self.options.sync.is_some() {
             return self.release(None, ctx);
         }
-        self.tell(Statement::Promote, ctx);
+        self.promote_server(ctx);
         self.ends_round(ctx);
+    }
+
+    /// From here on it has a primary to stop if the store falls silent.
+    fn promote_server(&mut self, ctx: &mut Ctx<'_>) {
+        self.tell(Statement::Promote, ctx);
+        self.servers.entry(self.options.own).and_modify(|own| own.writable = true);
     }
 
     fn release(&mut self, next: Option<Standby>, ctx: &mut Ctx<'_>) {
@@ -390,13 +399,22 @@ impl Patroni {
             None if self.options.sync == Some(true) => Names::Anybody,
             None => Names::Nobody,
         };
-        self.wanted = next;
+        (self.wanted, self.is_naming) = (next, false);
         self.tell(Statement::WaitFor(names), ctx);
-        self.tell(Statement::Promote, ctx); // nothing, if it is the primary
+        self.promote_server(ctx); // nothing, if it is the primary
         if next.is_some() {
             ctx.arm(SYNC_PAUSE, Tag::new(NAMED));
         }
         self.ends_round(ctx);
+    }
+
+    /// The key names a standby once that has all; if it has not, the next round tries again.
+    fn name_standby(&mut self, ready: &[Standby], ctx: &mut Ctx<'_>) {
+        let standby = self.wanted.filter(|wanted| ready.contains(wanted));
+        let leads = self.leader == Some(self.me());
+        if std::mem::take(&mut self.is_naming) && leads && standby.is_some() {
+            self.write(SYNC, word_of(SyncState { leader: self.leader, standby }), ctx);
+        }
     }
 
     fn on_zookeeper(&mut self, event: ZkEvent, ctx: &mut Ctx<'_>) {
@@ -464,6 +482,7 @@ impl Patroni {
                     if server == self.options.own {
                         self.copies = status.source.filter(|_| status.hears_source);
                         self.streaming = status.standbys;
+                        self.name_standby(&status.ready, ctx);
                     }
                     let (writable, received) = (status.writable, status.received);
                     let diverged = status.diverged;
@@ -504,9 +523,9 @@ impl Patroni {
                 self.demote(ctx);
                 self.ends_round(ctx);
             }
-            (NAMED, _) if self.leader == Some(self.me()) => {
-                let state = SyncState { leader: self.leader, standby: self.wanted };
-                self.write(SYNC, word_of(state), ctx);
+            (NAMED, _) => {
+                self.is_naming = true;
+                self.tell(Statement::Status, ctx);
             }
             _ => {}
         }

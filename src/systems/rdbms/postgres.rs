@@ -223,7 +223,7 @@ impl Node {
             Names::Anybody => Wanted::ANYBODY,
             Names::One(standby) => Wanted::first_of(vec![standby]),
         };
-        let released = postgres.standbys.want(wanted);
+        let released = postgres.standbys.want(wanted, self.last);
         self.answer(released, ctx);
     }
 }

@@ -190,7 +190,8 @@ impl Node {
                     (self.replica.connected, self.replica.was_connected) = (true, true);
                     let source = self.replica.source.expect("it greets");
                     let after = self.received();
-                    ctx.send::<MySql>(source, Packet::Dump { after, term: self.term });
+                    let term = self.term_received(ctx);
+                    ctx.send::<MySql>(source, Packet::Dump { after, term });
                     self.report(after, ctx);
                 }
                 Packet::Event(event) => self.on_event(event, ctx),
@@ -232,6 +233,12 @@ impl Node {
 
     pub(super) fn received(&self) -> u64 {
         self.replica.relay.back().map_or(self.last, |event| event.position)
+    }
+
+    /// Of its last transaction: a reign in which it wrote nothing is no part of its history.
+    fn term_received(&self, ctx: &Ctx<'_>) -> u64 {
+        let logged = || ctx.records::<Transaction>(BINLOG)?.last();
+        self.replica.relay.back().or_else(logged).map_or(0, |last| last.term)
     }
 
     fn on_event(&mut self, event: Transaction, ctx: &mut Ctx<'_>) {

@@ -444,6 +444,7 @@ impl Node {
                     applied: self.last,
                     diverged: self.is_cut_back(),
                     standbys: standbys.collect(),
+                    ready: self.postgres.iter().flat_map(|it| it.standbys.ready()).collect(),
                 })
             }
             Statement::Promote => {

@@ -14,6 +14,8 @@ use crate::systems::proxy::api::{HaproxyStats, STATS_PORT, StatsCommand};
 enum Errand {
     Balancer(StatsCommand),
     Copy,
+    /// The job has been told.
+    Copying,
 }
 
 /// Those that are not done.
@@ -36,7 +38,14 @@ impl Errands {
 
     /// Whether no copy is under way.
     pub(super) fn are_copied(&self) -> bool {
-        self.0.iter().all(|(_, errand)| *errand != Errand::Copy)
+        self.0.iter().all(|(_, errand)| matches!(errand, Errand::Balancer(_)))
+    }
+
+    /// A job whose host has lost power says nothing by itself.
+    pub(super) fn poll(&self, ctx: &mut Ctx<'_>) {
+        for (conn, _) in self.0.iter().filter(|(_, errand)| *errand == Errand::Copying) {
+            ctx.send::<CopyJob>(*conn, JobMessage::Poll);
+        }
     }
 
     /// `None`: the connection is not one of these. Whether a copy has ended well, or else badly.
@@ -47,14 +56,15 @@ impl Errands {
         ctx: &mut Ctx<'_>,
     ) -> Option<Option<bool>> {
         let at = self.0.iter().position(|(known, _)| *known == conn)?;
-        let is_copy = self.0[at].1 == Errand::Copy;
+        let is_copy = !matches!(self.0[at].1, Errand::Balancer(_));
         match (event, self.0[at].1) {
             (ConnEvent::Connected, Errand::Balancer(command)) => {
                 ctx.send::<HaproxyStats>(conn, command);
                 self.0.remove(at);
                 return Some(None);
             }
-            (ConnEvent::Connected, Errand::Copy) => {
+            (ConnEvent::Connected, Errand::Copy | Errand::Copying) => {
+                self.0[at].1 = Errand::Copying;
                 ctx.send::<CopyJob>(conn, JobMessage::Run);
                 return Some(None);
             }

@@ -101,6 +101,8 @@ pub(super) struct SiteFailover {
     way_back: Option<WayBack>,
     /// How often everything is copied before users return; zero: they do not.
     copies_left: u64,
+    /// One of the jobs has failed in this round.
+    is_spoilt: bool,
 }
 
 impl SiteFailover {
@@ -118,6 +120,7 @@ impl SiteFailover {
             promoting: None,
             errands: Errands::default(),
             copies_left: 0,
+            is_spoilt: false,
         }
     }
 
@@ -142,6 +145,7 @@ impl SiteFailover {
 
     fn look(&mut self, ctx: &mut Ctx<'_>) {
         ctx.arm(self.plan.interval, Tag::new(CHECK));
+        self.errands.poll(ctx);
         if self.next_round(ctx) {
             self.bad = 0;
             if matches!(self.stage, Stage::Paged | Stage::Decides) {
@@ -277,10 +281,11 @@ impl SiteFailover {
     }
 
     fn on_copied(&mut self, is_whole: bool, ctx: &mut Ctx<'_>) {
+        self.is_spoilt |= !is_whole && self.copies_left != 0;
         if self.copies_left == 0 || !self.errands.are_copied() {
             return;
         }
-        self.copies_left -= u64::from(is_whole);
+        self.copies_left -= u64::from(!std::mem::take(&mut self.is_spoilt));
         if self.copies_left == 0 { self.end_return(ctx) } else { self.copy_back(ctx) }
     }
 

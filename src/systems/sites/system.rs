@@ -204,7 +204,7 @@ const RETURN: CommandSpec = CommandSpec {
 /// Failover to another site.
 pub const SYSTEM: System = System {
     name: "sites",
-    model_version: 4,
+    model_version: 5,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {

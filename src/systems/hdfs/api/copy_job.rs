@@ -18,6 +18,8 @@ pub struct CopyJob;
 pub enum JobMessage {
     /// Compare everything, and copy what differs.
     Run,
+    /// Who waits for that looks whether the job is there still; one that is says nothing.
+    Poll,
     /// That is over; whether all of it was copied.
     Ended(bool),
 }
@@ -29,6 +31,7 @@ impl Interface for CopyJob {
     fn kind(message: &JobMessage) -> &'static str {
         match message {
             JobMessage::Run => "run",
+            JobMessage::Poll => "poll",
             JobMessage::Ended(_) => "ended",
         }
     }
