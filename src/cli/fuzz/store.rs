@@ -17,6 +17,7 @@ use crate::campaign::fuzz::{Aborted, Circling, Found};
 use crate::campaign::pool::Pool;
 use crate::campaign::shrink::{Case, Shrunk};
 use crate::engine::digest::hash;
+use crate::engine::time::SimTime;
 use crate::report::run_json::hex;
 use crate::runner::{Record, Watch};
 use crate::scenario::model::Finding;
@@ -127,25 +128,44 @@ impl Design {
         Ok(Some(format!("runs that were given up, {} kept, are judged by: {replay}", all.len())))
     }
 
+    /// What makes a run end where the search has ended it.
+    fn horizon_of(&self, case: &Case, seed: u64) -> Option<String> {
+        let warm = |sets: &[String]| self.warm(sets, seed);
+        let ended_at = Workbench::new(&warm).judge(case)?.ended_at;
+        let zero = SimTime::START + self.calm(&case.sets).ok()?.run.warm_up;
+        Some(format!("run.horizon=\"{}ms\"", ended_at.since(zero).as_nanos().div_ceil(1_000_000)))
+    }
+
     /// Shrinks a finding and writes it.
     pub(super) fn store(&self, found: &Found, pool: &Pool<'_>) -> Result<Stored, Failure> {
-        let shrunk = self.shrink(found, pool)?;
-        let mut finding = self.finding(found.violation.property, found.seed);
+        let mut shrunk = self.shrink(found, pool)?;
+        let property = found.violation.property;
+        let mut finding = self.finding(property, found.seed);
         let told = [found.violation.claim.as_str(), &format!("run {}", found.run)];
+        let breaks = |record: &Record| record.violations.iter().any(|it| it.property == property);
         // The file is what is run: nothing that only the search knows can matter.
-        let path = self.write(&shrunk.case, &finding, told)?;
-        let scenario = path.to_string_lossy().into_owned();
-        let mut which = WhichRun { scenario, ..WhichRun::default() };
-        let watch = Watch { story: true, ..Watch::default() };
-        let record = which.simulate((*self.registry).clone(), watch)?.record;
+        let run = |case: &Case| -> Result<_, Failure> {
+            let path = self.write(case, &finding, told)?;
+            let scenario = path.to_string_lossy().into_owned();
+            let which = WhichRun { scenario, ..WhichRun::default() };
+            let watch = Watch { story: true, ..Watch::default() };
+            let record = which.simulate((*self.registry).clone(), watch)?.record;
+            Ok((path, which, record))
+        };
+        let (mut path, mut which, mut record) = run(&shrunk.case)?;
+        // A search ends its runs sooner, and a later audit may not look for the same writes.
+        if !breaks(&record)
+            && let Some(horizon) = self.horizon_of(&shrunk.case, found.seed)
+        {
+            let _stays_if_it_must = std::fs::remove_file(&path);
+            shrunk.case.sets.push(horizon);
+            (path, which, record) = run(&shrunk.case)?;
+        }
         finding.digests = [hex(record.digest), hex(record.history_digest)];
         // The smaller run has other times, and perhaps other services.
         let again = record.violations.iter().find(|again| again.property == finding.property);
         let claim = again.map_or(told[0], |again| &again.claim).to_string();
         self.write(&shrunk.case, &finding, [&claim, told[1]])?;
-        let breaks = |record: &Record| {
-            record.violations.iter().any(|again| again.property == finding.property)
-        };
         if !breaks(&record) {
             complain(&format!("{}: the stored run does not show it", path.display()));
         }

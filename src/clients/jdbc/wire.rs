@@ -108,6 +108,8 @@ pub struct Status {
     pub writable: bool,
     /// Whether an operator has had it stand down: a manager lets it be.
     pub stands_down: bool,
+    /// How many promotions it knows of.
+    pub term: u64,
     /// Whom it copies.
     pub source: Option<ProcessId>,
     /// Whether it is connected to that one.

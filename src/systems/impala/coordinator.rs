@@ -201,7 +201,10 @@ impl Coordinator {
         ctx: &mut Ctx<'_>,
     ) {
         let Some(query) = self.queries.get_mut(&id) else { return };
-        query.executors.entry(executor).and_modify(|stage| *stage = Stage::Executing);
+        // Its report comes over another connection, and may have come first.
+        if let Some(stage @ Stage::Asked) = query.executors.get_mut(&executor) {
+            *stage = Stage::Executing;
+        }
         if query.is_cancelled && query.awaited().next().is_none() {
             self.fail(id, peers, ctx);
         }

@@ -50,6 +50,13 @@ struct Plan {
     attempts: u64,
 }
 
+impl Plan {
+    /// Whether its table is one of a database's; none: these are not told.
+    fn is_among(&self, names: Option<&TableNames>) -> bool {
+        names.is_none_or(|names| names.contains(self.table.table))
+    }
+}
+
 #[derive(Clone, Debug)]
 struct Kept<T> {
     content: T,
@@ -110,25 +117,37 @@ impl LocalCatalog {
 
     fn look_up(&mut self, plan: Plan, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
         let (now, expiration) = (ctx.now().monotonic, self.expiration);
-        let Plan { asked, statement, table, .. } = plan;
-        let names = self.names.get_mut(&table.database);
+        let names = self.names.get_mut(&plan.table.database);
         let names = names.filter(|names| now.since(names.used) < expiration);
-        let piece = match names {
-            None => Piece::Names(table.database),
-            Some(names) => {
-                names.used = now;
-                let has = |names: &TableNames| names.contains(table.table);
-                if !names.content.as_ref().is_none_or(has) {
-                    return self.planned.push_back((asked, statement, Ok(None)));
-                }
-                let kept = self.tables.get_mut(&table);
-                if let Some(kept) = kept.filter(|kept| now.since(kept.used) < expiration) {
-                    kept.used = now;
-                    return self.planned.push_back((asked, statement, Ok(Some(kept.content))));
-                }
-                Piece::Table(table)
-            }
+        let Some(names) = names else {
+            return self.fetch(Piece::Names(plan.table.database), plan, catalogd, ctx);
         };
+        names.used = now;
+        let is_named = plan.is_among(names.content.as_ref());
+        self.look_up_table(plan, is_named, catalogd, ctx);
+    }
+
+    fn look_up_table(
+        &mut self,
+        plan: Plan,
+        is_named: bool,
+        catalogd: &mut Catalogd<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let (now, expiration) = (ctx.now().monotonic, self.expiration);
+        let Plan { asked, statement, table, .. } = plan;
+        if !is_named {
+            return self.planned.push_back((asked, statement, Ok(None)));
+        }
+        let kept = self.tables.get_mut(&table);
+        let Some(kept) = kept.filter(|kept| now.since(kept.used) < expiration) else {
+            return self.fetch(Piece::Table(table), plan, catalogd, ctx);
+        };
+        kept.used = now;
+        self.planned.push_back((asked, statement, Ok(Some(kept.content))));
+    }
+
+    fn fetch(&mut self, piece: Piece, plan: Plan, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
         let mut fetches = self.fetches.values_mut();
         if let Some(fetch) = fetches.find(|fetch| fetch.is_current && fetch.piece == piece) {
             return fetch.statements.push(plan);
@@ -152,7 +171,7 @@ impl LocalCatalog {
     ) {
         let Some(fetch) = self.fetches.remove(&number) else { return };
         let used = ctx.now().monotonic;
-        let is_consistent = match (answer, fetch.piece) {
+        let is_consistent = match (answer.clone(), fetch.piece) {
             (Some(CatalogMessage::Tables(reset, names)), Piece::Names(database)) => {
                 let is_new = self.witness(reset);
                 if fetch.is_current && !is_new {
@@ -181,10 +200,16 @@ impl LocalCatalog {
                 return self.planned.extend(fetch.statements.into_iter().map(failed));
             }
         };
+        // `loadWithCaching`: what was made void meanwhile is not kept, and serves who has waited.
         for plan in fetch.statements {
-            match is_consistent {
-                true => self.look_up(plan, catalogd, ctx),
-                false => self.plan_again(plan, ctx),
+            match answer.as_ref().filter(|_| is_consistent) {
+                Some(CatalogMessage::Tables(_, names)) => {
+                    self.look_up_table(plan, plan.is_among(names.as_ref()), catalogd, ctx);
+                }
+                Some(CatalogMessage::Done(_, HmsResponse::Table(content))) => {
+                    self.planned.push_back((plan.asked, plan.statement, Ok(Some(*content))));
+                }
+                _ => self.plan_again(plan, ctx),
             }
         }
     }

@@ -219,7 +219,8 @@ impl Node {
         let Some(group) = &self.group else { return };
         if let Some((conn, true)) = group.links.get(&to.server) {
             let from = group.member.name();
-            ctx.send::<XCom>(*conn, Envelope { from, to, message });
+            let last = (self.received(), self.term_received(ctx));
+            ctx.send::<XCom>(*conn, Envelope { from, to, last, message });
         }
     }
 
@@ -259,7 +260,9 @@ impl Node {
                 }
             }
             ConnEvent::Message(slot) => {
-                let Envelope { from, to, message } = ctx.take::<XCom>(slot);
+                let Envelope { from, to, last, message } = ctx.take::<XCom>(slot);
+                let is_refused = matches!(message, Message::Join(..)) && self.is_errant(last, ctx);
+                let Some(group) = self.group.as_mut().filter(|_| !is_refused) else { return };
                 if to.life == 0 || to == group.member.name() {
                     let effects = group.member.hear(from, message, ctx.now().monotonic);
                     self.carry_out(effects, ctx);
@@ -275,6 +278,12 @@ impl Node {
             }
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }
+    }
+
+    /// Whether who asks to join has transactions that the group has not (MY-011526).
+    fn is_errant(&self, (position, term): (u64, u64), ctx: &Ctx<'_>) -> bool {
+        let differs = || Node::log_after((position, term), ctx).1.is_some();
+        self.received() < position || (position <= self.last && differs())
     }
 
     /// Whether a transaction waits for the group: its client's end does not stop it.
@@ -349,6 +358,7 @@ impl Node {
 
     fn expelled(&mut self, ctx: &mut Ctx<'_>) {
         ctx.note(Fact::Noted { name: EXPELLED.note(), fields: [0; 4] });
+        self.forget_promotion();
         if self.writable {
             self.becomes_read_only(ctx);
         }

@@ -125,6 +125,10 @@ impl Node {
         self.replica.applying
     }
 
+    pub(super) const fn forget_promotion(&mut self) {
+        self.replica.promoted = false;
+    }
+
     pub(super) fn forget_relay(&mut self) {
         self.replica.relay.clear();
     }
@@ -236,7 +240,7 @@ impl Node {
     }
 
     /// Of its last transaction: a reign in which it wrote nothing is no part of its history.
-    fn term_received(&self, ctx: &Ctx<'_>) -> u64 {
+    pub(super) fn term_received(&self, ctx: &Ctx<'_>) -> u64 {
         let logged = || ctx.records::<Transaction>(BINLOG)?.last();
         self.replica.relay.back().or_else(logged).map_or(0, |last| last.term)
     }
@@ -335,8 +339,9 @@ impl Node {
     /// A replica asks for what it lacks; it must have the same history up to there.
     pub(super) fn on_dump(&mut self, conn: Conn, (after, term): (u64, u64), ctx: &mut Ctx<'_>) {
         self.sessions.remove(&conn);
-        if self.postgres.is_some() && !self.writable {
-            return ctx.close(conn); // it may have lost all that its copies have
+        // It may have lost all that its copies have, or not have applied it yet.
+        if !self.writable && (self.postgres.is_some() || self.last < after) {
+            return ctx.close(conn);
         }
         let (log, common) = Node::log_after((after, term), ctx);
         let compares = self.postgres.as_ref().is_none_or(Postgres::compares_histories);

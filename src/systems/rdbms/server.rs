@@ -438,6 +438,7 @@ impl Node {
                 Reply::Status(Status {
                     writable: self.writable,
                     stands_down: self.standing.stands_down,
+                    term: self.term,
                     source: self.standing.source,
                     hears_source: self.hears_source(),
                     received: self.received(),

@@ -25,6 +25,8 @@ pub(super) struct Payload {
 pub(super) struct Envelope {
     pub(super) from: Name,
     pub(super) to: Name,
+    /// Position and term of its sender's last transaction.
+    pub(super) last: (u64, u64),
     pub(super) message: Message<Payload>,
 }
 

@@ -76,7 +76,9 @@ impl WayBack {
             Stage::AtHome => {}
             Stage::Copies => {
                 let others = || (0..).zip(&self.seen).filter(|(at, _)| *at != self.home);
-                let Some((primary, Some(ahead))) = others().find(primary) else {
+                // One that was left behind may have come back, and accept writes too.
+                let term = |(_, status): &(_, &Option<Status>)| status.as_ref().map(|it| it.term);
+                let Some((primary, Some(ahead))) = others().filter(primary).max_by_key(term) else {
                     if at_home.writable && others().all(|(_, status)| status.is_some()) {
                         self.stage = Stage::AtHome; // it has never left
                     }

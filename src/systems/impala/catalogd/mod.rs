@@ -87,6 +87,8 @@ pub(super) struct Catalogd {
     metadata: Metadata,
     /// A reset is under way.
     listing: Option<Listing>,
+    /// Tables of statements that have ended during it: its list may lack them (IMPALA-9211).
+    made_meanwhile: Vec<TableName>,
     /// The event that has to be applied before it serves.
     awaited: u64,
     threads: Threads,
@@ -121,6 +123,7 @@ impl Catalogd {
             terms: 0,
             metadata: Metadata::default(),
             listing: None,
+            made_meanwhile: Vec::new(),
             awaited: 0,
             threads: Threads::new(&options.metastore, options.loaders),
             waiting: VecDeque::new(),
@@ -252,7 +255,8 @@ impl Catalogd {
 
     fn end_reset(&mut self, ctx: &mut Ctx<'_>) {
         let Some((event, tables)) = self.listing.take() else { return };
-        self.metadata = Metadata::of(tables.into_iter(), event);
+        self.metadata =
+            Metadata::of(tables.into_iter().chain(self.made_meanwhile.drain(..)), event);
         self.awaited = 0;
         self.to_load.extend(self.threads.loads()); // they may be older than the list
         self.begin_topic(ctx);
@@ -336,6 +340,7 @@ impl Catalogd {
         let topic = &mut self.subscriber.topic;
         if let (HmsRequest::CreateTable(name, _), HmsResponse::Done) = (request, &response) {
             self.metadata.make(name, topic, version(ctx));
+            self.made_meanwhile.extend(self.listing.is_some().then_some(name));
         }
         if is_synced {
             self.synced.push((topic.last(), conn, response));

@@ -373,7 +373,7 @@ impl Statestored {
             subscriber.misses_active = *misses_other && self.active_since.is_none();
         } else {
             subscriber.missed += 1;
-            if subscriber.missed == 1 && !subscriber.is_catalogd {
+            if subscriber.missed == 1 && !subscriber.is_catalogd && !self.updates.is_calling(one) {
                 self.updates.is_due(one);
             }
             if self.options.missed_max <= subscriber.missed {
@@ -437,6 +437,9 @@ impl Statestored {
             self.await_update(one, ctx);
         } else if let Some((one, called)) = self.updates.on_connection(conn, event, ctx) {
             called.iter().for_each(|called| self.on_updated(one, called, ctx));
+            if called.is_none() && self.updates.whose(conn).is_none() {
+                self.await_update(one, ctx); // without a connection it cannot ask to be asked
+            }
         } else if let Some((one, called)) = self.roles.on_connection(conn, event, ctx) {
             called.iter().for_each(|called| self.on_role_told(one, called, ctx));
         } else if let Some((one, called)) = self.catalogd.on_connection(conn, event, ctx) {
