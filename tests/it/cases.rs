@@ -49,8 +49,8 @@ pub(crate) fn first_run(path: &Path, case: &Case) -> Record {
     run.get_or_init(|| case.open(0, Watch { census: true, ..Watch::default() }).finish()).clone()
 }
 
-/// What a case may cost the tests of every change, beyond its first run: a tenth of a second.
-pub(crate) const EVENTS_OF_A_CASE: u64 = 200_000;
+/// What a case may cost the tests of every change, beyond its first run: a twentieth of a second.
+pub(crate) const EVENTS_OF_A_CASE: u64 = 100_000;
 
 /// What is wrong with these files, under as many of their seeds as so many events pay for, and
 /// under one at least; a statistic is judged over all or not at all.

@@ -85,13 +85,22 @@ const BLOWS: &[&str] = &[
 
 #[test]
 fn a_blow_at_any_phase_finds_the_cluster_as_if_it_had_not_rested() {
-    const SEEDS: usize = 8;
+    no_blow_differs(2);
+}
+
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn so_it_does_at_more_phases() {
+    no_blow_differs(8);
+}
+
+fn no_blow_differs(seeds: usize) {
     let load = |blow: &&str| {
         Case::load("at-rest", &[&format!(r#"fault=[{{ at = "10m", {blow} }}]"#)]).expect(blow)
     };
     let cases: Vec<Case> = BLOWS.iter().map(load).collect();
-    none_differs(cases.len() * SEEDS, |index| {
-        let blow = index / SEEDS;
+    none_differs(cases.len() * seeds, |index| {
+        let blow = index / seeds;
         compare(&cases[blow], BLOWS[blow], open(&cases[blow], index as u64).finish())
     });
 }

@@ -116,7 +116,9 @@ impl<V: Clone> Member<V> {
     pub fn found(&mut self, number: u32) -> Effects<V> {
         let mut out = Vec::new();
         self.part = Part::Follows;
-        self.log.push(Entry::View(View { number, since: number, ..View::first(self.me) }));
+        let reigns = self.view.as_ref().filter(|view| view.primary == self.me.name);
+        let since = reigns.map_or(number, |view| view.since);
+        self.log.push(Entry::View(View { number, since, ..View::first(self.me) }));
         self.learn(self.log.len(), &mut out);
         out
     }

@@ -28,7 +28,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent, Input, Port, Process, Tag};
+use crate::engine::process::{Conn, ConnEvent, Input, Port, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{Fact, Role, Term};
 use crate::protocols::statestore::catalogds::Catalogds;
@@ -72,6 +72,8 @@ struct Subscriber {
     is_catalogd: bool,
     /// It has not answered a heartbeat yet.
     is_new: bool,
+    /// Of its next heartbeat.
+    beat: Timer,
     missed: u64,
     /// `active_conn_states_`: it does not hear the active statestored.
     misses_active: bool,
@@ -93,6 +95,7 @@ impl Subscriber {
             process,
             is_catalogd,
             is_new: true,
+            beat: Timer::NONE,
             missed: 0,
             misses_active: false,
             has: None,
@@ -219,6 +222,7 @@ impl Statestored {
         for registration in self.subscribers.keys().copied().collect::<Vec<_>>() {
             self.unregister(registration, ctx);
         }
+        self.catalog = Topic::default(); // of an earlier reign: the catalogd is to send all again
         self.last = state.subscribers.last_key_value().map_or(0, |(last, _)| *last);
         let catalogds = state.subscribers.iter().filter(|(_, kept)| kept.is_catalogd);
         let catalogds = catalogds.map(|(registration, kept)| (kept.process, *registration));
@@ -394,7 +398,8 @@ impl Statestored {
         let word = ctx.dice(HEARTBEAT_PHASE, one).first();
         let is_new = std::mem::replace(&mut subscriber.is_new, false);
         let pause = if is_new { uniform(SimDuration::ZERO, period, word) } else { period };
-        ctx.arm(pause, Tag::with(HEARTBEAT, one));
+        ctx.cancel(subscriber.beat); // one from an earlier reign may have been answered too
+        subscriber.beat = ctx.arm(pause, Tag::with(HEARTBEAT, one));
     }
 
     fn on_role_told(&mut self, one: u64, called: &Called<SubscriberMessage>, ctx: &mut Ctx<'_>) {
