@@ -92,7 +92,8 @@ impl Coordinator {
         let now = ctx.now().monotonic;
         let mut over = Vec::new();
         for (id, query) in &mut self.queries {
-            if self.silence_max <= now.since(query.began) {
+            // `GetCoordinator` is null until `Exec` has returned.
+            if query.awaited().next().is_none() && self.silence_max <= now.since(query.began) {
                 query.is_last = true;
                 over.push(*id);
             }
