@@ -55,6 +55,7 @@ fn digest_of_digests(records: &[Record]) -> u64 {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn every_shape_survives_the_death_of_its_active_and_does_so_twice() {
     let records = campaign(0, Watch::default());
     for (index, record) in records.iter().enumerate() {

@@ -119,6 +119,7 @@ fn a_search_in_a_test_finds_a_planted_bug_and_nothing_without_it() {
 
 /// A grant that a cut held back for longer than the lease once made two holders: run 261.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_search_finds_nothing_wrong_with_the_controller_in_rust() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/scenario.toml");
     let fuzz = hadr::fuzz::Fuzz::of(path).with(my_controller::MINE).runs(300);

@@ -142,6 +142,7 @@ fn ensembles_elect_as_they_elected() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn ensembles_without_a_quorum_are_silent_as_long() {
     agree(GROUPS[5]);
 }
@@ -152,21 +153,25 @@ fn sessions_outlive_and_expire_as_they_did() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn pauses_of_any_length_end_as_they_ended() {
     agree(GROUPS[7]);
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn lone_namenodes_are_given_up_when_they_were() {
     agree(GROUPS[8]);
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn two_deaths_at_once_cost_what_they_cost() {
     agree(GROUPS[9]);
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn stopped_journals_and_other_settings_do_what_they_did() {
     agree(GROUPS[10]);
 }

@@ -37,6 +37,7 @@ fn a_single_daemon_often_cannot_tell_the_standby_in_time() {
 /// G4. The first pass takes over if most of n subscribers could tell: P(Bin(n, 0.9) > n / 2). That
 /// is over 99 % for five and from seven on; six need four, and have 98.4 %.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn with_more_daemons_a_standby_takes_over_in_time_as_often_as_the_binomial_says() {
     const RUNS: u32 = 1_000;
     for (daemons, share) in [(2, 0.81), (5, 0.991_44), (6, 0.984_15), (9, 0.999_11_f64)] {

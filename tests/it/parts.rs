@@ -110,6 +110,7 @@ fn a_part_stores_what_it_finds() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_score_goes_on_from_what_these_models_have_found_and_no_others() {
     let folder = Folder::new();
     let score = "fuzz scenarios/fuzz/hdfs-ha-formatted.toml --score HDFS-3884 --roots 1 --runs 32";
@@ -209,6 +210,7 @@ fn parts_are_merged_under_other_prices_and_not_under_other_objectives() {
 
 /// Whatever was finished before somebody pulled the plug is not run again, and nobody can tell.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_campaign_that_was_killed_goes_on() {
     let folder = Folder::new();
     let pair = "builtin/architectures/stock-qjm.toml builtin/disasters/process-kill.toml";

@@ -129,6 +129,7 @@ fn while_a_fault_lasts_the_time_is_the_faults() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn shortening_a_timer_shortens_the_phase_that_bears_its_name() {
     const KILL: &str = "nn-process-kill";
     const POWER: &str = "nn-host-power-loss";

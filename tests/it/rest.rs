@@ -84,6 +84,7 @@ const BLOWS: &[&str] = &[
 ];
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_blow_at_any_phase_finds_the_cluster_as_if_it_had_not_rested() {
     no_blow_differs(2);
 }

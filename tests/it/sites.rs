@@ -129,6 +129,7 @@ const FLOWS: [Flow; 4] = [
 /// The site is lost at ten moments of each copy's cycle: what was acknowledged before the last
 /// whole copy began is found, and nothing else unless the next copy was under way.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_loss_is_predicted_record_by_record() {
     for Flow { case, service, copied, interval } in FLOWS {
         for nth in 0..10 {

@@ -122,6 +122,7 @@ fn splitting_finds_what_the_chain_says_however_rare() {
 
 /// Elections cost seconds, and a lost quorum a quarter of an hour.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn an_ensemble_is_away_while_the_chain_has_no_quorum() {
     let (Case { scenario, registry }, all) = ensemble(&hazard("20d", "30m", 0));
     let warm = Session::warm_up(scenario, registry, (0, Watch::default())).unwrap();

@@ -53,6 +53,7 @@ fn begun(mut scenario: Scenario, events_max: u64, registry: &Arc<Registry>) -> O
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn no_key_at_zero_makes_a_run_spin_or_stall() {
     let registry = Arc::new(Registry::builtin());
     let (words, all) = (Vocabulary::of(&registry), keys(&registry));
