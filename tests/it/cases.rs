@@ -134,3 +134,31 @@ fn what_is_settled_does_not_come_up_again() {
         assert_eq!(heard.count(), times, "{name}: {note}");
     }
 }
+
+/// What somebody says in the story of a case's first run.
+fn said(name: &str, who: &str) -> Vec<String> {
+    let case = Case::load(name, &[]).expect("a committed scenario");
+    let record = case.open(0, Watch { story: true, ..Watch::default() }).finish();
+    record.timeline.into_iter().filter(|line| line.who == who).map(|line| line.what).collect()
+}
+
+/// `expect` does not say who has heard a note.
+#[test]
+fn images_are_made_after_a_slow_promotion_and_taken_from_two_standbys() {
+    for (name, who) in
+        [("data/checkpoint-begun-in-a-promotion", "nn1"), ("two-standbys-upload-at-once", "nn3")]
+    {
+        let said = said(name, who);
+        assert!(said.iter().any(|what| what.starts_with("has an image")), "{name}: {said:?}");
+    }
+}
+
+#[test]
+fn who_returns_to_a_forced_primary_follows_its_term() {
+    let term = |who| {
+        let said = said("database/forced-primary-keeps-its-term", who);
+        let mut terms = said.iter().filter_map(|what| what.split_once("of database (term "));
+        terms.next_back().expect("it has a role").1.to_owned()
+    };
+    assert_eq!(term("db3"), term("db1"));
+}

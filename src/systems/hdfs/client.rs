@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use super::api::client_admin::{AUDIT_ENDED, ClientAdmin, ClientCommand};
 use super::api::client_namenode::{
     ClientNamenode, ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FileStatus,
+    is_from_an_active,
 };
 use super::client_load::{
     ClientLoad, OpSet, Operation, content_of, first_count, op_at, op_id, path_of,
@@ -218,7 +219,10 @@ impl HdfsClient {
             match purpose {
                 Purpose::AuditPage => self.on_page(finished.result.ok(), ctx),
                 Purpose::Barrier => match self.audit.take() {
-                    Some(audit) => self.read_page(audit, ctx),
+                    Some(audit) if is_from_an_active(&finished.result) => {
+                        self.read_page(audit, ctx)
+                    }
+                    Some(audit) => self.end_audit(&audit, ctx),
                     None if finished.result.is_ok() => self.look_at_shared(ctx),
                     None => self.end_audit(&Audit::default(), ctx),
                 },

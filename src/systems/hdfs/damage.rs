@@ -27,28 +27,41 @@ pub(super) struct Damage {
     missing: BTreeSet<FilePath>,
     looks: Option<(CallId, FilePath)>,
     has_found: bool,
+    was_repaired: bool,
 }
 
 impl Damage {
     /// The kind of its timer.
     pub(super) const LOOK: u32 = 6;
 
-    /// It is done now, to these.
+    /// It is done now, to these; behind one that nobody has repaired it goes on.
     pub(super) fn new(
         service: ServiceName,
-        missing: BTreeSet<FilePath>,
+        (missing, earlier): (BTreeSet<FilePath>, Option<Damage>),
         ctx: &mut Ctx<'_>,
     ) -> Damage {
+        let open = earlier.filter(|earlier| !earlier.was_repaired);
+        let since = open.map_or(ctx.now().monotonic, |open| open.since);
         let damage =
-            Damage { service, since: ctx.now().monotonic, missing, looks: None, has_found: false };
+            Damage { service, since, missing, looks: None, has_found: false, was_repaired: false };
         damage.wait(ctx);
         damage
     }
 
-    /// A restore is over, and has not found these.
-    pub(super) fn restored(&mut self, missing: BTreeSet<FilePath>, ctx: &mut Ctx<'_>) {
+    /// A restore is over, and has not found these. A later one that brings nothing repairs nothing.
+    pub(super) fn restored(
+        &mut self,
+        (has_brought, missing): (bool, BTreeSet<FilePath>),
+        ctx: &mut Ctx<'_>,
+    ) {
+        let is_news = has_brought
+            || !self.was_repaired
+            || !self.missing.is_subset(&missing)
+            || self.has_found;
         (self.missing, self.has_found) = (missing, false);
-        self.repaired(ctx);
+        if is_news {
+            self.repaired(ctx);
+        }
     }
 
     /// Until the next look, if anything is missing.
@@ -85,7 +98,8 @@ impl Damage {
         self.wait(ctx);
     }
 
-    fn repaired(&self, ctx: &mut Ctx<'_>) {
+    fn repaired(&mut self, ctx: &mut Ctx<'_>) {
+        self.was_repaired = true;
         let after = ctx.now().monotonic.since(self.since);
         ctx.note(Fact::Repaired { service: self.service, after });
     }

@@ -7,13 +7,13 @@
 use std::collections::VecDeque;
 
 use super::api::client_admin::{AUDIT_ENDED, ClientAdmin, ClientCommand};
-use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath};
+use super::api::client_namenode::{ClientRequest, FilePath, is_from_an_active};
 use super::api::led::Led;
 use super::damage::Damage;
 use super::dual_ingest::DualIngest;
 use super::file_system::ClientOptions;
 use super::restore::{File, Restore};
-use super::streams::{DfsClient, Ended, Found, StreamOptions};
+use super::streams::{AUDITORS, DfsClient, Ended, Found, LOOK_AGAIN_AFTER, StreamOptions};
 use crate::clients::hadoop_ipc::CallId;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{self, below};
@@ -39,17 +39,12 @@ pub const REMOVED: NoteSpec = NoteSpec {
 
 /// Files that a reading client writes before it reads them.
 const FILES_TO_READ: usize = 16;
-/// Files that an audit reads at one time.
-const AUDITORS: usize = 32;
 const COUNT_BITS: u32 = 32;
 
 /// Another try to write a file to read.
 const AGAIN: u32 = 1;
 /// The audit looks again for what it did not find.
 const LOOK_AGAIN: u32 = 2;
-/// A NameNode that was started again does not know of copies until their DataNodes give their old
-/// connections up, after `ipc.client.rpc-timeout.ms` at most.
-const LOOK_AGAIN_AFTER: SimDuration = SimDuration::from_secs(150);
 const AGAIN_AFTER: SimDuration = SimDuration::from_secs(1);
 /// The audit of a writer whose files others may overwrite.
 const AUDIT: u32 = 4;
@@ -63,7 +58,11 @@ enum Purpose {
     Operation(Operation),
     /// A file that will be read, not measured.
     Prepare(OpId),
+    /// The oldest file is read before it is deleted: no audit can look for it later.
+    Retire(OpId),
     Audit(OpId),
+    /// What its own site has answered of a file that the other one may have.
+    AuditOther(OpId, Found),
 }
 
 /// How far the audit is. Each look is for what the one before did not find.
@@ -84,7 +83,8 @@ pub struct FileClient {
     writes: bool,
     hdfs: DfsClient,
     operations: Operations,
-    /// What each stream is for: one for each thread, then one that prepares, then the auditors'.
+    /// What each stream is for: one for each thread, one that prepares or retires files, then
+    /// the auditors'.
     streams: Vec<Option<Purpose>>,
     threads: usize,
     /// Files to read.
@@ -94,9 +94,9 @@ pub struct FileClient {
     acknowledged: VecDeque<OpId>,
     /// Of so many files the oldest is deleted; 0: none is.
     kept: usize,
-    /// Calls that nobody measures, one after another; and the write that one removes.
-    chores: VecDeque<(ClientRequest, Option<OpId>)>,
-    chore: Option<(CallId, Option<OpId>)>,
+    /// Calls that nobody measures, one after another.
+    chores: VecDeque<ClientRequest>,
+    chore: Option<CallId>,
     /// `hdfs dfs -rm` deletes nothing.
     has_trash: bool,
     restore: Option<Restore>,
@@ -175,7 +175,7 @@ impl FileClient {
     }
 
     fn read(&mut self, at: usize, (op, purpose): (OpId, Purpose), ctx: &mut Ctx<'_>) {
-        let key = (at as u64, matches!(purpose, Purpose::Audit(_)));
+        let key = (at as u64, matches!(purpose, Purpose::Audit(_) | Purpose::Retire(_)));
         self.hdfs.read(key, self.file_of(op), ctx);
         self.streams[at] = Some(purpose);
     }
@@ -234,32 +234,57 @@ impl FileClient {
                         dual.stored(file, &mut self.hdfs, ctx);
                     }
                     self.acknowledged.push_back(operation.op);
-                    if self.kept != 0 && self.kept < self.acknowledged.len() {
-                        let oldest = self.acknowledged.pop_front();
-                        let path = oldest.map(|op| {
-                            (ClientRequest::Delete { path: self.file_of(op).0 }, Some(op))
-                        });
-                        self.chores.extend(path);
-                    }
+                    self.retire(ctx);
                 }
                 if let Some(next) = self.operations.ended(at, operation, outcome, ctx) {
                     self.begin(at, next, ctx);
                 }
             }
-            Purpose::Audit(op) => {
-                let present = found == Found::Content;
-                match found {
-                    Found::Unknown if self.look == Look::First => self.doubted.push(op),
-                    Found::Unknown => {}
-                    Found::Absent if self.look != Look::Last => self.doubted.push(op),
-                    Found::Absent | Found::Content => {
-                        self.audited[usize::from(present)] += 1;
-                        ctx.note(Fact::Audited { service: self.service, op, present });
-                    }
+            Purpose::Retire(_) if self.kept == 0 => {} // the audit has taken it over
+            Purpose::Retire(op) => {
+                self.acknowledged.pop_front();
+                if found == Found::Content {
+                    ctx.note(Fact::Audited { service: self.service, op, present: true });
+                    self.chores.push_back(ClientRequest::Delete { path: self.file_of(op).0 });
+                } else {
+                    self.doubted.push(op);
                 }
-                self.audit(at, ctx);
+                self.retire(ctx);
+            }
+            Purpose::Audit(op) if found != Found::Content && self.dual.is_some() => {
+                self.hdfs.read_source(at as u64, None, self.file_of(op), ctx);
+                self.streams[at] = Some(Purpose::AuditOther(op, found));
+            }
+            Purpose::AuditOther(op, own) if found != Found::Content => {
+                self.on_audited(at, (op, own), ctx);
+            }
+            Purpose::Audit(op) | Purpose::AuditOther(op, _) => {
+                self.on_audited(at, (op, found), ctx)
             }
         }
+    }
+
+    /// Begins with the oldest file, if there are more than it keeps.
+    fn retire(&mut self, ctx: &mut Ctx<'_>) {
+        if (1..self.acknowledged.len()).contains(&self.kept) && self.streams[self.threads].is_none()
+        {
+            let op = self.acknowledged[0];
+            self.read(self.threads, (op, Purpose::Retire(op)), ctx);
+        }
+    }
+
+    fn on_audited(&mut self, at: usize, (op, found): (OpId, Found), ctx: &mut Ctx<'_>) {
+        let present = found == Found::Content;
+        match found {
+            Found::Unknown if self.look == Look::First => self.doubted.push(op),
+            Found::Unknown => {}
+            Found::Absent if self.look != Look::Last => self.doubted.push(op),
+            Found::Absent | Found::Content => {
+                self.audited[usize::from(present)] += 1;
+                ctx.note(Fact::Audited { service: self.service, op, present });
+            }
+        }
+        self.audit(at, ctx);
     }
 
     /// The next acknowledged write is read back; whoever finds none left and is last ends it.
@@ -288,6 +313,8 @@ impl FileClient {
     /// As many auditors begin as there is work for.
     fn begin_audit(&mut self, ctx: &mut Ctx<'_>) {
         self.hdfs.disable_observer_reads();
+        self.kept = 0;
+        self.acknowledged.extend(self.doubted.drain(..)); // what could not be read in its turn
         let first = self.threads + 1;
         let last = (first + self.acknowledged.len()).clamp(first + 1, self.streams.len());
         (first..last).for_each(|at| self.audit(at, ctx));
@@ -295,11 +322,11 @@ impl FileClient {
 
     /// Files that it has written and not deleted itself.
     fn files(&self) -> impl Iterator<Item = OpId> {
-        self.acknowledged.iter().chain(&self.prepared).copied()
+        self.doubted.iter().chain(&self.acknowledged).chain(&self.prepared).copied()
     }
 
     fn do_to_all(&mut self, request: impl Fn(FilePath) -> ClientRequest) -> u64 {
-        let chores: Vec<_> = self.files().map(|op| (request(self.file_of(op).0), None)).collect();
+        let chores: Vec<_> = self.files().map(|op| request(self.file_of(op).0)).collect();
         let count = chores.len() as u64;
         self.chores.extend(chores);
         count
@@ -307,7 +334,7 @@ impl FileClient {
 
     fn miss_all(&mut self, ctx: &mut Ctx<'_>) {
         let all = self.files().map(|op| self.file_of(op).0).collect();
-        self.damage = Some(Damage::new(self.service, all, ctx));
+        self.damage = Some(Damage::new(self.service, (all, self.damage.take()), ctx));
     }
 
     fn restore(&mut self, ctx: &mut Ctx<'_>) {
@@ -406,16 +433,12 @@ impl Process for FileClient {
                     let purpose = self.streams[at].take().expect("a stream has a purpose");
                     self.on_ended(at, purpose, found, ctx);
                 }
-                Ended::Call(call, result) if self.chore.is_some_and(|(chore, _)| chore == call) => {
-                    let removed = self.chore.take().and_then(|(_, removed)| removed);
-                    // Who deletes a file hears whether it was there.
-                    if let (Some(op), Ok(ClientResponse::Done(present))) = (removed, result) {
-                        ctx.note(Fact::Audited { service: self.service, op, present });
-                    }
-                }
-                // Even if it failed: an active NameNode in safe mode is believed.
-                Ended::Call(call, _) if self.look == Look::Barrier(call) => {
+                Ended::Call(call, _) if self.chore == Some(call) => self.chore = None,
+                Ended::Call(call, result) if self.look == Look::Barrier(call) => {
                     self.look = Look::Last;
+                    if !is_from_an_active(&result) {
+                        self.acknowledged.clear(); // not audited
+                    }
                     self.begin_audit(ctx);
                 }
                 Ended::Call(call, result) => {
@@ -434,12 +457,12 @@ impl Process for FileClient {
         if let Some(restore) = self.restore.take_if(|restore| restore.is_over())
             && let Some(damage) = &mut self.damage
         {
-            damage.restored(restore.into_missing(), ctx);
+            damage.restored(restore.into_outcome(), ctx);
         }
         if self.chore.is_none()
-            && let Some((request, removes)) = self.chores.pop_front()
+            && let Some(request) = self.chores.pop_front()
         {
-            self.chore = Some((self.hdfs.call(request, ctx), removes));
+            self.chore = Some(self.hdfs.call(request, ctx));
         }
     }
 

@@ -267,7 +267,9 @@ impl Bodies {
     }
 
     fn next_part(&mut self, mut body: Body, ctx: &mut Ctx<'_>) {
-        let part = body.bytes_left.min(PART_BYTES);
+        // A throttler sends twice a second: whoever waits is not left in silence by a low rate.
+        let throttled = body.rate.filter(|rate| *rate != 0).unwrap_or(PART_BYTES);
+        let part = body.bytes_left.min(throttled.min(PART_BYTES));
         body.bytes_left -= part;
         let flow = ctx.start_flow(body.to, part, body.rate);
         self.flowing.insert(flow, body);

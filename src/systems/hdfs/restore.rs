@@ -64,9 +64,10 @@ impl Restore {
         Restore { lists, wanted, ..Restore::default() }
     }
 
-    /// The files that it has found nowhere.
-    pub(super) fn into_missing(self) -> BTreeSet<FilePath> {
-        self.missing
+    /// Whether it has brought anything back, and the files that it has found nowhere.
+    pub(super) fn into_outcome(self) -> (bool, BTreeSet<FilePath>) {
+        let [trash, snapshots, _] = self.counts;
+        (0 < trash + snapshots, self.missing)
     }
 
     /// Nothing is under way any more.

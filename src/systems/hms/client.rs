@@ -203,7 +203,11 @@ impl<C: TableCalls> TableClient<C> {
                 let found = called.reply
                     == Some(HmsResponse::Table(Operations::content_of(operation.op).0));
                 let outcome = if found { Outcome::Served } else { Outcome::Unknown };
-                if found {
+                // An audit that runs may be past its page; nor is the write due then.
+                let audits = |thread: &Thread<C>| {
+                    matches!(thread.doing, Some(Doing::Audit | Doing::Spare(_)))
+                };
+                if found && !self.threads.iter().any(audits) {
                     self.acknowledged.insert(name_of(operation.op).table);
                 }
                 self.ends(thread, operation, outcome, ctx);
@@ -296,7 +300,12 @@ impl<C: TableCalls> TableClient<C> {
             let name = TableName { database, table: *table };
             rows.binary_search(&(name, Operations::content_of(op_of(name)).0)).is_ok()
         };
-        if !more && !is_there(&SPARE) && !self.acknowledged.iter().all(is_there) {
+        // No server that is behind explains a table with other rows.
+        let is_whole = |table: &u32| {
+            let at = rows.binary_search_by_key(&TableName { database, table: *table }, |row| row.0);
+            at.is_ok_and(|at| rows[at].1 != TableName::HALF)
+        };
+        if !more && !is_there(&SPARE) && !self.acknowledged.iter().all(is_whole) {
             return self.doubt(ctx);
         }
         let written = rows.iter().filter(|(name, _)| name.table != SPARE);

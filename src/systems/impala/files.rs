@@ -10,6 +10,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use super::api::{ImpalaHiveServer2, QueryId, Sql};
+use super::read_back::{LOOK_AGAIN, ReadBack};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::Failure;
 use crate::engine::ctx::Ctx;
@@ -75,10 +76,11 @@ pub(super) struct Files {
     calls: BTreeMap<CallId, Purpose>,
     /// Who writes; whoever has another stream reads.
     writing: Vec<QueryId>,
+    read_back: ReadBack,
     done: VecDeque<Done>,
 }
 
-const fn path_of(name: TableName) -> FilePath {
+pub(super) const fn path_of(name: TableName) -> FilePath {
     FilePath { directory: name.database as u64, name: name.table as u64 }
 }
 
@@ -96,6 +98,7 @@ impl Files {
             prepared: 0,
             calls: BTreeMap::new(),
             writing: Vec::new(),
+            read_back: ReadBack::default(),
             done: VecDeque::new(),
         }
     }
@@ -180,13 +183,25 @@ impl Files {
 
     /// `false`: the timer is not one of these.
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
-        self.hdfs.as_mut().is_some_and(|hdfs| hdfs.on_timer(tag, ctx))
+        let Some(hdfs) = &mut self.hdfs else { return false };
+        if tag.kind != LOOK_AGAIN {
+            return hdfs.on_timer(tag, ctx);
+        }
+        self.read_back.look(tag.arg, hdfs, ctx);
+        true
     }
 
     /// The next thing that is over.
     pub(super) fn done(&mut self, ctx: &mut Ctx<'_>) -> Option<Done> {
         while let Some(ended) = self.hdfs.as_mut().and_then(|hdfs| hdfs.ended(ctx)) {
             match ended {
+                Ended::Stream(key, found) if ReadBack::owns(key) => {
+                    let hdfs = self.hdfs.as_mut().expect("the stream is its");
+                    if let Some((asked, files)) = self.read_back.on_stream((key, found), hdfs, ctx)
+                    {
+                        answer(asked, files, ctx);
+                    }
+                }
                 Ended::Stream(key, found) => self.on_stream(key, found == Found::Content, ctx),
                 Ended::Call(call, result) => {
                     let purpose = self.calls.remove(&call).expect("a call has a purpose");
@@ -229,17 +244,17 @@ impl Files {
             (Purpose::Move(insert), Ok(ClientResponse::Done(true))) => {
                 self.done.push_back(Done::Inserted(insert));
             }
-            (
-                Purpose::List((client, number), database),
-                Ok(ClientResponse::Listing { entries, more }),
-            ) => {
+            (Purpose::List(asked, database), Ok(ClientResponse::Listing { entries, more })) => {
                 let file = |(name, status): (u64, FileStatus)| {
                     let table = u32::try_from(name).expect("an insert's number");
                     (TableName { database, table }, status.content.0)
                 };
                 let files = entries.into_iter().filter(|(_, status)| !status.directory);
-                let files = HmsResponse::Tables(files.map(file).collect(), more);
-                ctx.send::<ImpalaHiveServer2>(client, Sql::Done(number, Some(files)));
+                let files: Vec<_> = files.map(file).collect();
+                match self.hdfs.as_mut().filter(|_| self.has_datanodes && !files.is_empty()) {
+                    Some(hdfs) => self.read_back.begin(asked, (files, more), hdfs, ctx),
+                    None => answer(asked, Some(HmsResponse::Tables(files, more)), ctx),
+                }
             }
             (purpose, _) => fail(purpose, ctx),
         }
@@ -248,6 +263,7 @@ impl Files {
     pub(super) fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind {
             PREPARE => Some("table file retry"),
+            LOOK_AGAIN => Some("second look at files"),
             _ => self.hdfs.as_ref().and_then(|hdfs| hdfs.tag_name(tag)),
         }
     }
@@ -260,9 +276,15 @@ fn table_file(nth: u64, ctx: &Ctx<'_>) -> (FilePath, ContentHash) {
 }
 
 fn fail(purpose: Purpose, ctx: &mut Ctx<'_>) {
-    let (client, number) = match purpose {
+    let asked = match purpose {
         Purpose::MakeDirectory(Insert { asked, .. }) | Purpose::Move(Insert { asked, .. }) => asked,
         Purpose::List(asked, _) => asked,
     };
-    ctx.send::<ImpalaHiveServer2>(client, Sql::Failed(number));
+    answer(asked, None, ctx);
+}
+
+/// Without files the statement has failed.
+fn answer((client, number): Asked, files: Option<HmsResponse>, ctx: &mut Ctx<'_>) {
+    let end = if files.is_some() { Sql::Done(number, files) } else { Sql::Failed(number) };
+    ctx.send::<ImpalaHiveServer2>(client, end);
 }

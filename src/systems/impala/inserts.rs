@@ -46,10 +46,14 @@ fn compare((mut partitions, more): Page, (mut files, more_files): Page) -> (Page
     }
     let mut without = 0;
     for (name, content) in &mut partitions {
-        let file = files.binary_search_by_key(name, |(file, _)| *file);
-        if file.is_err() {
-            *content = TableName::HALF;
-            without += 1;
+        match files.binary_search_by_key(name, |(file, _)| *file) {
+            // Its rows are what the file holds.
+            Ok(at) if *content != TableName::HALF => *content = files[at].1,
+            Ok(_) => {}
+            Err(_) => {
+                *content = TableName::HALF;
+                without += 1;
+            }
         }
     }
     files.retain(|(file, _)| partitions.binary_search_by_key(file, |(name, _)| *name).is_err());

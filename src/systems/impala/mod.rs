@@ -23,6 +23,7 @@ pub mod keys;
 mod links;
 mod local_catalog;
 mod membership;
+mod read_back;
 mod session;
 mod statestored;
 mod subscriber;

@@ -84,7 +84,8 @@ impl UpsertClient {
             Done::Answered(_) | Done::TimedOut(false) => Outcome::Failed,
             Done::TimedOut(true) => Outcome::Unknown,
         };
-        if outcome == Outcome::Served {
+        // An audit that runs may be past its page; nor is the write due then.
+        if outcome == Outcome::Served && self.reads.is_none() {
             self.acknowledged.insert(operation.op);
         }
         if let Some(next) = self.operations.ended(thread, operation, outcome, ctx) {

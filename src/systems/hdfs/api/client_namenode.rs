@@ -7,8 +7,8 @@
 use super::data_transfer::{Allocated, BlockId, Nodes};
 pub use super::datanode_protocol::LocatedBlock;
 use super::ha_service::ServiceState;
-use crate::clients::hadoop_ipc::RpcInterface;
-use crate::clients::retry::{MethodClass, Observed};
+use crate::clients::hadoop_ipc::{RemoteException, RpcInterface};
+use crate::clients::retry::{Failure, MethodClass, Observed};
 use crate::history::ContentHash;
 
 /// `ClientProtocol`, version 1.
@@ -31,6 +31,15 @@ pub struct FileStatus {
     pub directory: bool,
     /// What was written there, hashed.
     pub content: ContentHash,
+}
+
+/// Whether this end of a write shows that an active NameNode was reached: one in safe mode refuses
+/// it, and is believed all the same. An observer answers reads whether or not anybody is active.
+pub const fn is_from_an_active(result: &Result<ClientResponse, Failure>) -> bool {
+    matches!(
+        result,
+        Ok(_) | Err(Failure::Remote(RemoteException::Retriable | RemoteException::Other(_)))
+    )
 }
 
 /// Calls.

@@ -175,13 +175,23 @@ pub enum Data {
     Content {
         /// Hashed; none: it is not there, or cannot be read.
         content: Option<ContentHash>,
-        /// How much.
+        /// How much. 0, and more: a part is still coming.
         bytes: u32,
         /// Whether the block goes on.
         more: bool,
+        /// Its bytes have taken the wire already, as a flow.
+        has_flowed: bool,
     },
 }
 
+impl Data {
+    /// A block is not there, or cannot be read.
+    pub const NO_CONTENT: Data =
+        Data::Content { content: None, bytes: 0, more: false, has_flowed: false };
+}
+
+/// `dfs.client-write-packet-size`, and a sender's least transfer.
+pub const PACKET_BYTES: u32 = 65_536;
 /// Bytes of an operation's header.
 const HEADER_BYTES: u32 = 300;
 /// Bytes of an answer.
@@ -211,6 +221,7 @@ impl Interface for DataTransfer {
         match message {
             Data::Write(_) | Data::Transfer { .. } | Data::Read { .. } => HEADER_BYTES,
             Data::SetUp { .. } | Data::Ack { .. } => ANSWER_BYTES,
+            Data::Content { has_flowed: true, .. } => 0,
             Data::Packet { bytes, .. } | Data::Content { bytes, .. } => ANSWER_BYTES + bytes,
         }
     }

@@ -19,7 +19,7 @@ pub mod qjournal;
 pub mod zkfc_protocol;
 
 pub use super::clients::{default_file_system, file_system};
-pub use super::streams::{DfsClient, Ended, Found};
+pub use super::streams::{AUDITORS, DfsClient, Ended, Found, LOOK_AGAIN_AFTER};
 
 use crate::systems::InterfaceSpec;
 

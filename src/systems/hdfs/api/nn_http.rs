@@ -68,7 +68,7 @@ pub enum NnHttpMessage {
 }
 
 /// A body flows in parts of this size, so that whoever waits for it hears that it comes.
-pub const PART_BYTES: u64 = 67_108_864;
+pub const PART_BYTES: u64 = 1 << 22;
 /// A thread dump of some hundred threads.
 const STACKS_BYTES: u32 = 200_000;
 /// Request line or status line and headers.

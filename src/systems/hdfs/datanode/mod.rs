@@ -12,6 +12,7 @@ mod options;
 mod receiving;
 mod recovering;
 mod replicas;
+mod sending;
 mod service;
 pub(super) mod tags;
 
@@ -24,6 +25,7 @@ pub use self::options::{DataNodeSetup, ServedNameservice};
 use self::receiving::Receiver;
 use self::recovering::Recovering;
 use self::replicas::Replicas;
+use self::sending::Sending;
 use self::service::Service;
 use super::api::data_transfer::{Allocated, DATA_PORT, Data, DataTransfer, PoolBlock};
 use super::api::datanode_protocol::{DatanodeProtocol, Event, ReplicaState, Reported};
@@ -31,14 +33,11 @@ use crate::clients::hadoop_ipc::client::IpcClient;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice;
 use crate::engine::distributions::exponential;
-use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Process, Tag};
+use crate::engine::id::ProcessId;
+use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::systems::Inspection;
 
 const WAKE: dice::Purpose = dice::Purpose::named("datanode/report-wake");
-
-/// So much of a block is on its way to a reader at a time (`tcp_wmem`): a reader's time-out is for
-/// silence, not for the whole block.
-const WINDOW_BYTES: u64 = 4 << 20;
 
 /// A DataNode.
 #[derive(Clone)]
@@ -61,7 +60,8 @@ struct Node {
     copying: Vec<Copying>,
     recovering: Vec<Recovering>,
     /// Readers, until the disk has answered.
-    readers: BTreeMap<u64, (Conn, PoolBlock, u64)>,
+    readers: BTreeMap<u64, (Conn, ProcessId, PoolBlock, u64)>,
+    sending: BTreeMap<u64, Sending>,
     /// Counts what waits for a timer or a disk.
     last: u64,
 }
@@ -114,6 +114,7 @@ impl Node {
             copying: Vec::new(),
             recovering: Vec::new(),
             readers: BTreeMap::new(),
+            sending: BTreeMap::new(),
             last: 0,
             options: Arc::clone(options),
         }
@@ -132,6 +133,7 @@ impl Node {
                     self.on_actor_timer(tag);
                 }
                 tags::MIRROR => self.on_mirror_silent(tag.arg, ctx),
+                tags::SENDING => self.on_still_sending(tag, ctx),
                 tags::COPY => self.gives_copy_up(tag.arg, ctx),
                 _ => {
                     self.ipc.on_timer(tag, ctx);
@@ -141,7 +143,10 @@ impl Node {
             Input::Disk(Tag { kind: tags::SYNCED, arg }, outcome) => {
                 self.on_synced(arg, outcome, ctx)
             }
-            Input::Flow(flow, progress) => self.on_copied(flow, progress, ctx),
+            Input::Flow(flow, progress) => {
+                self.on_copied(flow, progress, ctx);
+                self.on_sent(flow, progress, ctx);
+            }
             Input::Disk(..) | Input::Started | Input::Granted(_) | Input::Admin(_) => {}
         }
         self.call_namenodes(ctx);
@@ -169,50 +174,13 @@ impl Node {
             },
             ConnEvent::Closed | ConnEvent::Reset | ConnEvent::TimedOut | ConnEvent::Unreachable => {
                 self.stop_receiving(conn, ctx);
+                self.stop_sending(conn, ctx);
             }
             ConnEvent::Accepted { .. }
             | ConnEvent::Connected
             | ConnEvent::Refused
             | ConnEvent::Drained => {}
         }
-    }
-
-    /// `OP_READ_BLOCK`. A copy that is older than what is asked for stays where it is.
-    fn read(
-        &mut self,
-        conn: Conn,
-        (block, generation): (PoolBlock, u64),
-        offset: u64,
-        ctx: &mut Ctx<'_>,
-    ) {
-        let known = self.replicas.get(block);
-        if known.is_some_and(|replica| replica.generation < generation) {
-            return ctx.send::<DataTransfer>(
-                conn,
-                Data::Content { content: None, bytes: 0, more: false },
-            );
-        }
-        let bytes =
-            known.map_or(0, |replica| replica.bytes.saturating_sub(offset).min(WINDOW_BYTES));
-        let number = self.next();
-        self.readers.insert(number, (conn, block, offset));
-        ctx.read(bytes, Tag::with(tags::READ, number));
-    }
-
-    /// A copy that cannot be read is one less; the NameNode hears of it.
-    fn on_read(&mut self, number: u64, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
-        let Some((conn, block, offset)) = self.readers.remove(&number) else { return };
-        let known = self.replicas.get(block);
-        let replica = known.filter(|replica| {
-            outcome == DiskOutcome::Done && self.replicas.is_readable(block, *replica, ctx)
-        });
-        if known.is_some() && replica.is_none() {
-            self.remove(block, ctx);
-        }
-        let left = replica.map_or(0, |replica| replica.bytes.saturating_sub(offset));
-        let bytes = u32::try_from(left.min(WINDOW_BYTES)).expect("a window is small");
-        let content = replica.map(|replica| replica.content);
-        ctx.send::<DataTransfer>(conn, Data::Content { content, bytes, more: WINDOW_BYTES < left });
     }
 
     /// `notifyNamenodeDeletedBlock`: told with the next heartbeat.

@@ -47,8 +47,7 @@ impl Node {
     pub(super) fn receive(&mut self, conn: Conn, write: WriteBlock, ctx: &mut Ctx<'_>) {
         let WriteBlock { block, generation, content, bytes, blocks, stage, targets, .. } = write;
         if write.needs_data && self.replicas.has_nothing_of(block) {
-            let nothing = Data::Content { content: None, bytes: 0, more: false };
-            return ctx.send::<DataTransfer>(conn, nothing);
+            return ctx.send::<DataTransfer>(conn, Data::NO_CONTENT);
         }
         let goes_on = matches!(stage, Stage::Recover | Stage::Close);
         let lacks_it = goes_on && self.replicas.part_of(block).is_none();

@@ -14,6 +14,7 @@ pub(super) const READ: u32 = 7;
 pub(super) const SYNCED: u32 = 8;
 pub(super) const FORMATTED: u32 = 9;
 pub(super) const TELL: u32 = 10;
+pub(super) const SENDING: u32 = 11;
 /// First kind of the client that calls NameNodes.
 pub(super) const IPC: u32 = 20;
 
@@ -29,6 +30,7 @@ pub(super) const fn name(kind: u32) -> Option<&'static str> {
         SYNCED => Some("block sync"),
         FORMATTED => Some("format"),
         TELL => Some("incremental report"),
+        SENDING => Some("block on the wire"),
         _ => None,
     }
 }

@@ -104,10 +104,16 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         !self.checkpointer.uploads.is_empty()
     }
 
-    /// Interrupted and joined; after `cancel_checkpoint` it can only be asleep.
+    /// Interrupted and joined; behind a slow transition it may be at work again.
     pub(super) fn stop_checkpointer(&mut self, ctx: &mut Ctx<'_>) {
-        if let State::Asleep(timer) = self.checkpointer.state {
-            ctx.cancel(timer);
+        match self.checkpointer.state {
+            State::Asleep(timer) => {
+                ctx.cancel(timer);
+            }
+            State::Saving { .. } => {
+                ctx.release(self.threads().saving_lock);
+            }
+            State::Off | State::Locking { .. } | State::Uploading { .. } => {}
         }
         self.checkpointer.serial += 1;
         self.checkpointer.state = State::Off;

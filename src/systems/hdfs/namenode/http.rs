@@ -22,19 +22,13 @@ use crate::systems::hdfs::api::namenode_protocol::HTTP_PORT;
 use crate::systems::hdfs::api::nn_http::{NnHttp, NnHttpMessage, Status};
 use crate::systems::hdfs::image_transfer::Bodies;
 
-/// An image that is being received.
-#[derive(Clone, Debug)]
-struct Receiving {
-    conn: Conn,
-    txid: u64,
-}
-
 /// The HTTP server.
 #[derive(Clone, Default)]
 pub(super) struct Http {
     connections: BTreeMap<Conn, ProcessId>,
     bodies: Bodies,
-    receiving: Option<Receiving>,
+    /// `currentlyDownloadingCheckpoints`: who sends the image of which transaction.
+    receiving: BTreeMap<u64, Conn>,
     /// When the newest image came to this volume, in this life.
     pub(super) checkpoint_at: Monotonic,
 }
@@ -71,9 +65,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     fn http_closed(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         self.http.connections.remove(&conn);
         self.http.bodies.closed(conn, ctx);
-        if self.http.receiving.as_ref().is_some_and(|receiving| receiving.conn == conn) {
-            self.http.receiving = None;
-        }
+        self.http.receiving.retain(|_, sender| *sender != conn);
     }
 
     fn on_http_message(
@@ -124,13 +116,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let offer = Offer {
             receiver_may_take: matches!(self.state, HaState::Active | HaState::Observer),
             txid,
-            receiving: self.http.receiving.as_ref().map(|receiving| receiving.txid),
+            receiving: self.http.receiving.keys().next_back().copied(),
             newest: Some(self.checkpoint),
             newest_age: ctx.now().monotonic.since(self.http.checkpoint_at),
         };
         match self.options.checkpoint.answer(&offer) {
             OfferAnswer::Take => {
-                self.http.receiving = Some(Receiving { conn, txid });
+                self.http.receiving.insert(txid, conn);
                 Status::Ok
             }
             OfferAnswer::NotActive => Status::ExpectationFailed,
@@ -139,12 +131,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     fn take_image(&mut self, conn: Conn, image: Arc<Image>, ctx: &mut Ctx<'_>) {
-        let expected = self
-            .http
-            .receiving
-            .as_ref()
-            .is_some_and(|receiving| receiving.conn == conn && receiving.txid == image.txid);
-        if expected {
+        if self.http.receiving.get(&image.txid) == Some(&conn) {
             let tag = Tag::with(tags::IMAGE_TAKEN, image.txid);
             ctx.replace(storage::file(image.txid), ImageRecord(image), tag);
         }
@@ -152,13 +139,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// A received image is on the disk.
     pub(super) fn on_image_taken(&mut self, txid: u64, done: bool, ctx: &mut Ctx<'_>) {
-        let receiving = self.http.receiving.take_if(|receiving| receiving.txid == txid);
+        let sender = self.http.receiving.remove(&txid);
         if done {
             self.image_saved(txid, ctx);
         }
-        if let Some(receiving) = receiving {
+        if let Some(sender) = sender {
             let status = if done { Status::Ok } else { Status::Conflict };
-            ctx.send::<NnHttp>(receiving.conn, NnHttpMessage::Answer(status));
+            ctx.send::<NnHttp>(sender, NnHttpMessage::Answer(status));
         }
     }
 

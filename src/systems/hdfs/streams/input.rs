@@ -239,6 +239,7 @@ impl InputStream {
         match self.peer.hear(event, ctx) {
             Heard::Connected => self.ask(ctx),
             Heard::Said(slot) => match ctx.take::<DataTransfer>(slot) {
+                Data::Content { bytes: 0, more: true, .. } => self.is_cached = false,
                 Data::Content { bytes, more: true, .. } => {
                     (self.offset, self.is_cached) = (self.offset + u64::from(bytes), false);
                     self.ask(ctx);

@@ -22,6 +22,7 @@ use super::api::client_namenode::{ClientNamenode, ClientRequest};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::{ProxyId, RetryInvocationHandler};
 use crate::engine::ctx::Ctx;
+use crate::engine::time::SimDuration;
 use crate::history::ContentHash;
 
 /// The kind of a stream's timer that ends its patience with a DataNode; its argument is the number
@@ -50,6 +51,12 @@ impl Namenodes<'_> {
         self.calls.invoke(self.proxy, request.class(), request, ctx)
     }
 }
+
+/// Files that an audit reads at one time.
+pub const AUDITORS: usize = 32;
+/// An audit looks again after so long. A NameNode that was started again does not know of copies
+/// until their DataNodes give their old connections up, after `ipc.client.rpc-timeout.ms` at most.
+pub const LOOK_AGAIN_AFTER: SimDuration = SimDuration::from_secs(150);
 
 /// What a block of a file holds. The last differs from the others, so a file that has lost its end
 /// does not read as whole.

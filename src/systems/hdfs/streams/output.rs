@@ -22,7 +22,7 @@ use crate::systems::hdfs::api::client_namenode::{
     ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FilePath, LocatedBlock, NOT_REPLICATED_YET,
 };
 use crate::systems::hdfs::api::data_transfer::{
-    Allocated, BlockId, Data, DataTransfer, Nodes, PoolBlock, Stage, WriteBlock,
+    Allocated, BlockId, Data, DataTransfer, Nodes, PACKET_BYTES, PoolBlock, Stage, WriteBlock,
 };
 
 /// Data are on their way.
@@ -34,8 +34,6 @@ pub const STREAMING: MarkSpec = MarkSpec {
 
 /// A block is sent in at most so many packets.
 const PACKETS_MAX: u64 = 8;
-/// `dfs.client-write-packet-size`.
-const PACKET_BYTES: u64 = 65_536;
 /// `dfs.client.pipeline.recovery.max-retries`.
 const RECOVERIES_MAX: u32 = 5;
 /// `dfs.client.block.write.locateFollowingBlock.max.delay.ms`.
@@ -249,7 +247,7 @@ impl OutputStream {
 
     /// Packets with data; one without follows.
     fn packets(&self) -> u32 {
-        let packets = self.block_bytes().div_ceil(PACKET_BYTES).clamp(1, PACKETS_MAX);
+        let packets = self.block_bytes().div_ceil(PACKET_BYTES.into()).clamp(1, PACKETS_MAX);
         u32::try_from(packets).expect("it is clamped")
     }
 
