@@ -163,6 +163,8 @@ pub struct ResourceSummary {
     pub grades: [Share; 4],
     /// The longest time of any run in which two held it.
     pub dual_belief_most: SimDuration,
+    /// In some run two still held it at the end.
+    pub dual_is_open: bool,
     /// Seed of the first run that reached the worst grade seen; none: there was no split brain.
     pub shown_by: Option<u64>,
 }
@@ -389,6 +391,7 @@ fn resources(records: &[Record]) -> Vec<ResourceSummary> {
             resource: resource.to_owned(),
             services: services.unwrap_or_default(),
             grades: grades.map(share),
+            dual_is_open: own.clone().any(|one| one.found.dual_is_open),
             dual_belief_most: own.map(|one| one.found.dual_belief).max().unwrap_or_default(),
             shown_by: records.iter().find(reached).map(|record| record.seed),
         }

@@ -3,7 +3,8 @@
 //! A write is lost if it was acknowledged and the auditor's last look did not find it. The RPO is
 //! the age of the loss: from the acknowledgement of the oldest lost write to the onset that
 //! followed it (of an outage, or a fault within one; if nobody noticed an outage, or data were
-//! damaged, any fault); or to the last lost write, if all were lost from there to a later onset. A
+//! damaged, any fault); or, if all were lost from there to a later onset, to the last of them that
+//! came before it. Where a later onset has taken all writes of a longer time, that is the RPO. A
 //! write acknowledged after every onset, by a deposed server say, has age zero, but counts among
 //! operations and bytes. A write whose outcome the client never heard is unknown, never lost. The
 //! RPO is censored unless every write acknowledged before the audit began was audited.
@@ -23,8 +24,8 @@ use crate::history::{OpId, Outcome, SharedLog};
 pub struct Loss {
     /// Age of the loss; zero if nothing is lost; `None`: the audit could not look at everything.
     pub rpo: Option<SimDuration>,
-    /// Lost writes from after that age's end, as the time in which so many were written before the
-    /// first onset.
+    /// Lost writes that this age does not cover, as the time in which so many were written before
+    /// the first onset.
     #[serde(default)]
     pub later: SimDuration,
     /// Acknowledged writes that are gone.
@@ -61,6 +62,34 @@ struct Write {
     op: OpId,
     at: SimTime,
     bytes: u64,
+}
+
+/// Lost writes with no other between them, by when they were acknowledged.
+#[derive(Clone, Debug)]
+struct Stretch {
+    /// One at least.
+    lost: Vec<SimTime>,
+    /// The write behind them.
+    survivor: SimTime,
+}
+
+impl Stretch {
+    fn meets_one_of(&self, onsets: &[SimTime]) -> bool {
+        onsets.iter().any(|onset| (self.lost[0]..=self.survivor).contains(onset))
+    }
+
+    /// The first onset behind its first write. If all writes are lost up to a later onset, that
+    /// one was a hiccup; an answer may still have been on its way at the later one.
+    fn end(&self, onsets: &[SimTime]) -> Option<SimTime> {
+        let first = onsets.iter().copied().find(|onset| self.lost[0] <= *onset)?;
+        let met = onsets.iter().copied().rfind(|onset| *onset <= self.survivor);
+        let last = self.lost.iter().copied().rfind(|at| Some(*at) <= met);
+        last.max(Some(first))
+    }
+
+    fn age(&self, onsets: &[SimTime]) -> SimDuration {
+        self.end(onsets).map_or(SimDuration::ZERO, |end| end.since(self.lost[0]))
+    }
 }
 
 /// The writes of one service.
@@ -102,22 +131,23 @@ impl Tracker {
         }
     }
 
-    /// The first onset behind the oldest lost write. If all writes are lost up to a later onset,
-    /// that one was a hiccup, and the loss reaches to the last of them.
-    fn end_of(&self, oldest: SimTime, onsets: &[SimTime]) -> Option<SimTime> {
-        let is_lost = |write: &&Write| self.present.get(&write.op) == Some(&false);
-        let later = || self.acknowledged.iter().skip_while(|write| !is_lost(write));
-        let last_lost = later().take_while(is_lost).last()?.at;
-        let survivor =
-            later().find(|write| !is_lost(write)).map_or(SimTime::NEVER, |write| write.at);
-        let behind = |at: SimTime| onsets.iter().copied().find(|onset| at <= *onset);
-        let goes_on = behind(last_lost).is_some_and(|onset| onset <= survivor);
-        behind(oldest).map(|first| if goes_on { first.max(last_lost) } else { first })
+    /// The lost writes in stretches, oldest first.
+    fn stretches(&self) -> Vec<Stretch> {
+        let mut found: Vec<Stretch> = Vec::new();
+        for write in self.acknowledged.iter() {
+            let (at, is_lost) = (write.at, self.present.get(&write.op) == Some(&false));
+            match found.last_mut().filter(|last| last.survivor == SimTime::NEVER) {
+                Some(open) if is_lost => open.lost.push(at),
+                Some(open) => open.survivor = at,
+                None if is_lost => found.push(Stretch { lost: vec![at], survivor: SimTime::NEVER }),
+                None => {}
+            }
+        }
+        found
     }
 
     /// See [`Loss::later`]; zero if the pace of writes is not known.
-    fn later(&self, oldest: SimTime, onsets: &[SimTime]) -> SimDuration {
-        let end = self.end_of(oldest, onsets);
+    fn later(&self, end: Option<SimTime>, onsets: &[SimTime]) -> SimDuration {
         let is_lost = |write: &&Write| self.present.get(&write.op) == Some(&false);
         let lost = self.acknowledged.iter().filter(is_lost);
         let later = lost.filter(|write| end < Some(write.at)).count() as u64;
@@ -155,12 +185,14 @@ impl Tracker {
                 None => Loss { unaudited: loss.unaudited + u64::from(due(write.at)), ..loss },
             }
         });
-        let age = |lost: SimTime| {
-            self.end_of(lost, onsets).map_or(SimDuration::ZERO, |onset| onset.since(lost))
-        };
         if loss.unaudited == 0 {
-            loss.rpo = Some(loss.oldest_lost.map_or(SimDuration::ZERO, age));
-            loss.later = loss.oldest_lost.map_or(SimDuration::ZERO, |at| self.later(at, onsets));
+            let stretches = self.stretches();
+            let oldest = stretches.first().map_or(SimDuration::ZERO, |first| first.age(onsets));
+            let struck = stretches.iter().filter(|one| one.meets_one_of(onsets));
+            let rpo = struck.map(|one| one.age(onsets)).fold(oldest, SimDuration::max);
+            let later = stretches.first().map(|first| self.later(first.end(onsets), onsets));
+            loss.rpo = Some(rpo);
+            loss.later = (oldest + later.unwrap_or_default()).saturating_sub(rpo);
             loss.rpo_at_least =
                 loss.oldest_lost == Some(first) && loss.rpo != Some(SimDuration::ZERO);
         }
@@ -196,7 +228,7 @@ mod tests {
         assert_eq!((loss.rpo, loss.rpo_at_least), (Some(SimDuration::from_secs(10)), false));
         tracker.audited(OpId(1), false);
         let loss = tracker.finish(&[s(15), s(30)]).expect("writes");
-        assert_eq!((loss.rpo, loss.rpo_at_least), (Some(SimDuration::from_secs(5)), true));
+        assert_eq!((loss.rpo, loss.rpo_at_least), (Some(SimDuration::from_secs(15)), true));
     }
 
     #[test]
@@ -209,6 +241,18 @@ mod tests {
             tracker.finish(&[s(30), s(60), s(90)]).and_then(|loss| loss.rpo)
         };
         assert_eq!([false, true].map(rpo), [30, 10].map(|age| Some(SimDuration::from_secs(age))));
+    }
+
+    #[test]
+    fn a_small_loss_does_not_hide_a_later_large_one_that_a_fault_explains() {
+        let loss = |onsets: &[SimTime]| {
+            let writes: Vec<_> = (1..=9).map(|op| (op, 10 * op)).collect();
+            let mut tracker = acknowledged(&writes);
+            (1..=9).for_each(|op| tracker.audited(OpId(op), [1, 3, 9].contains(&op)));
+            let loss = tracker.finish(onsets).expect("writes");
+            [loss.rpo.expect("audited"), loss.span()].map(|span| span.as_millis() / 1_000)
+        };
+        assert_eq!([loss(&[s(25), s(85)]), loss(&[s(25), s(95)])], [[45, 55], [5, 55]]);
     }
 
     #[test]

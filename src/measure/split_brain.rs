@@ -38,6 +38,9 @@ pub struct Moment {
 pub struct SplitBrain {
     /// Time in which two or more held themselves active.
     pub dual_belief: SimDuration,
+    /// They still did when the run ended: a longer one might have made it more.
+    #[serde(default)]
+    pub dual_is_open: bool,
     /// Reads answered by a deposed process.
     pub stale_reads: u64,
     /// Writes of a deposed or returning process where its successor acknowledged others.
@@ -153,7 +156,7 @@ impl Tracker {
     pub(super) fn lost(&mut self, entry: &Stamped, role: Role) {
         let lost = |claim: &&mut Claim| (claim.by, claim.role) == (entry.by, role);
         if let Some(claim) = self.claims.iter_mut().find(lost) {
-            claim.held = false;
+            (claim.held, claim.returned) = (false, None);
         }
         self.believe(entry, role);
     }
@@ -213,6 +216,7 @@ impl Tracker {
     pub(super) fn finish(mut self, end: SimTime) -> SplitBrain {
         if let Some(since) = self.dual_since.take() {
             self.found.dual_belief += end.max(since).since(since);
+            self.found.dual_is_open = true;
         }
         self.found
     }
@@ -343,6 +347,8 @@ mod tests {
         use Did::{Claims, Dies};
         let found = judge(&[(1, NN1, Claims), (10, NN2, Claims), (25, NN1, Dies)]);
         assert_eq!((found.grade(), found.dual_belief), (1, SimDuration::from_secs(15)));
+        let endless = judge(&[(1, NN1, Claims), (10, NN2, Claims)]);
+        assert_eq!([found.dual_is_open, endless.dual_is_open], [false, true]);
         assert_eq!(found.first[0].as_ref().expect("moment").evidence, [EventId(1), EventId(10)]);
         let to_the_end = judge(&[(1, NN1, Claims), (10, NN2, Claims)]);
         assert_eq!(to_the_end.dual_belief, SimDuration::from_secs(90));
@@ -419,6 +425,9 @@ mod tests {
         let restarted =
             vec![(5, NN2, Acks(6)), (6, NN2, Dies), restarts, (8, NN2, Acks(9)), back(9)];
         assert_eq!(after(restarted), (3, 3, Some(t(9))));
+        let gone_again =
+            vec![(5, NN1, Returns(Role::Active, 1)), (6, NN1, Dies), (7, NN2, Acks(6))];
+        assert_eq!(after(gone_again).1, 0, "it was back, and is no more");
         let copied_anew = (6, NN1, Returns(Role::Standby, 0));
         assert_eq!(after(vec![(5, NN2, Acks(6)), copied_anew]).0, 0);
     }

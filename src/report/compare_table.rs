@@ -216,8 +216,10 @@ pub(super) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<S
         };
         let seen = cell.split_brain.iter().filter(matters);
         let share = seen.clone().map(|one| one.grades[grade]).max_by_key(|share| share.events)?;
+        let is_open = seen.clone().any(|one| one.dual_is_open);
         let longest = seen.map(|one| one.dual_belief_most).max()?;
         let window = (grade == 1).then(|| match longest.as_millis() {
+            _ if is_open => format!("> {} s", brief(longest)),
             0..1_000 => "< 1 s".to_owned(),
             1_000.. => format!("{} s", brief(longest)),
         });

@@ -277,7 +277,8 @@ fn divided(found: &SplitBrain) -> (Ink, String) {
         }
     };
     let dual = rounded(found.dual_belief);
-    let belief = (!found.dual_belief.is_zero()).then(|| format!("dual belief for {dual} s"));
+    let more = if found.dual_is_open { "> " } else { "" };
+    let belief = (!found.dual_belief.is_zero()).then(|| format!("dual belief for {more}{dual} s"));
     let text = service.into_iter().chain(belief).collect::<Vec<_>>().join("; ");
     let since = found.first_at().map(|at| format!(", from {} s", thousandths(at)));
     (ink, text + &since.unwrap_or_default())

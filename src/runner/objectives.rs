@@ -269,6 +269,7 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
         Measure::SplitBrain => {
             Some(Some(found().map(|one| u64::from(one.grade())).max().unwrap_or(0)))
         }
+        Measure::DualBelief if found().any(|one| one.dual_is_open) => Some(None),
         Measure::DualBelief => sum(&mut found().map(|one| one.dual_belief.as_nanos())),
         Measure::StaleReads => sum(&mut found().map(|one| one.stale_reads)),
         Measure::ConflictingWrites => sum(&mut found().map(|one| one.conflicting_writes)),

@@ -115,6 +115,7 @@ pub(crate) fn record() -> Record {
                 services: vec!["hdfs-meta-write".into()],
                 found: SplitBrain {
                     dual_belief: ms(18_000),
+                    dual_is_open: false,
                     stale_reads: 12,
                     conflicting_writes: 3,
                     first: [

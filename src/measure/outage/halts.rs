@@ -18,6 +18,9 @@ impl Tracker {
             self.interrupted.insert(op, by);
             self.gives_up(request, at);
         }
+        if self.last_good.is_empty() && self.pending.is_empty() {
+            self.bad_last = None; // nobody is left to tell how long it goes on
+        }
     }
 
     /// It waits again for what it had asked.
