@@ -89,7 +89,7 @@ fn main() {
     if let Some(memory) = memory() {
         println!("memory of the process, one run at a time: {memory}");
     }
-    let everything = Watch { story: true, census: true, history: true, trace: true };
+    let everything = Watch { story: true, census: true, history: true, trace: true, audit: false };
     for (name, watch) in [("measured", Watch::default()), ("and fully watched", everything)] {
         measure(&format!("nn-process-kill, {name}"), 600, || open("nn-process-kill", watch));
     }

@@ -55,6 +55,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         census: args.census,
         history: args.out.is_some(),
         trace: args.html.is_some(),
+        audit: false,
     };
     let Watched { record, history, trace } = args.which.simulate(registry, watch)?;
     let json = report::pretty(&report::run_json::run(&record));

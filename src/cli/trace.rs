@@ -16,7 +16,7 @@ use crate::engine::config::{Unit, parse_span};
 use crate::engine::id::EventId;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::report;
-use crate::runner::trace::Wanted;
+use crate::runner::trace::{Step, Trace, Wanted};
 use crate::runner::{Record, Watch};
 use crate::systems::Registry;
 
@@ -64,6 +64,10 @@ pub(super) struct TraceArgs {
     #[arg(long, value_name = "EVENT", help_heading = "Filter")]
     past: Option<u64>,
 
+    /// The audit instead: how the clients read their writes back when the run was over
+    #[arg(long, conflicts_with = "path", help_heading = "Filter")]
+    audit: bool,
+
     /// Only the critical path of this service's worst outage: what its phases are made of
     #[arg(long, value_name = "SERVICE", help_heading = "Filter")]
     path: Option<String>,
@@ -72,6 +76,7 @@ pub(super) struct TraceArgs {
     /// run.json
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     #[arg(conflicts_with_all = ["format", "output", "who", "kind", "from", "to", "past", "path"])]
+    #[arg(conflicts_with = "audit")]
     diff: Option<String>,
 
     /// What is written
@@ -104,6 +109,19 @@ fn outage(record: &Record) -> (SimTime, SimTime) {
     }
 }
 
+/// The part of the run that is shown.
+fn window(args: &TraceArgs, record: &Record, trace: &Trace) -> (SimTime, SimTime) {
+    let end = record.ended_at;
+    let through = |step: Option<&Step>| step.map_or(end, |step| end.max(step.at));
+    let (from, to) = match args.past {
+        _ if args.audit => (end, through(trace.steps.last())),
+        Some(event) => (SimTime::START, through(trace.step(EventId(event)))),
+        None if args.from.or(args.to).is_some() => (SimTime::START, end),
+        None => outage(record),
+    };
+    (args.from.unwrap_or(from), args.to.unwrap_or(to))
+}
+
 /// The place in the record of a service whose outage has a path.
 fn explained(name: &str, record: &Record) -> Result<usize, Failure> {
     let services = record.services.iter().enumerate();
@@ -130,6 +148,9 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         return Err(Failure::BadInput(format!("{file}: -o would replace what is traced")));
     }
     let is_edn = matches!(args.format, Form::Edn);
+    if is_edn && args.audit {
+        return Err(Failure::BadInput("EDN has requests, and the audit makes none".to_string()));
+    }
     if is_edn && (args.past.is_some() || args.path.is_some() || !args.kind.is_empty()) {
         let why = "EDN has requests; --kind, --past and --path choose among events";
         return Err(Failure::BadInput(why.to_string()));
@@ -138,7 +159,9 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         return diff::first_difference(&args.which, other, registry);
     }
     let which = stored.as_ref().map_or(&args.which, |stored| &stored.which);
-    let watch = Watch { story: true, trace: true, ..Watch::default() };
+    // The event that a verdict names for a lost write is one of the audit.
+    let audit = args.audit || args.past.is_some();
+    let watch = Watch { story: true, trace: true, audit, ..Watch::default() };
     let watched = which.simulate(registry, watch)?;
     let (record, trace) = (watched.record, watched.trace.unwrap_or_default());
     if let Some(Stored { history_digest, .. }) = &stored
@@ -148,9 +171,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
             "{file}: the scenario or a model has changed since; this is not the history it tells of"
         ));
     }
-    let is_chosen = args.from.or(args.to).is_some() || args.past.is_some();
-    let (from, to) = if is_chosen { (SimTime::START, record.ended_at) } else { outage(&record) };
-    let (from, to) = (args.from.unwrap_or(from), args.to.unwrap_or(to));
+    let (from, to) = window(args, &record, &trace);
     let (who, kind) = (args.who.clone(), args.kind.clone());
     let path_of = args.path.as_deref().map(|name| explained(name, &record)).transpose()?;
     let wanted = Wanted { who, kind, from, to, past_of: args.past.map(EventId), path_of };

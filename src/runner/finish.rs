@@ -29,7 +29,7 @@ pub struct Watched {
     pub record: Record,
     /// Empty unless watched for.
     pub history: Vec<Stamped>,
-    /// Up to the audit.
+    /// Up to the audit, unless that was watched too.
     pub trace: Option<Trace>,
 }
 
@@ -48,7 +48,7 @@ impl Session {
         let mut cut = self.cut_paths(&before);
         let holders = self.holders(crate::history::Role::Active);
         let active_at_end = holders.into_iter().map(str::to_string).collect();
-        let before_audit = self.watch.trace.then(|| self.clone());
+        let before_audit = (self.watch.trace && !self.watch.audit).then(|| self.clone());
         if !self.scenario.loads.is_empty() && self.world.limit_hit().is_none() {
             self.audit();
         }
@@ -63,7 +63,8 @@ impl Session {
         let (violations, gaps) = Asked::by(&self.scenario).of_run(&record);
         record.violations.extend(violations);
         record.gaps.extend(gaps);
-        let trace = before_audit.map(|before_audit| before_audit.to_trace(&record));
+        let trace =
+            self.watch.trace.then(|| before_audit.as_ref().unwrap_or(&self).to_trace(&record));
         if let Some(trace) = &trace {
             record.led_to = trace.led_to(&record);
         }

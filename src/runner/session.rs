@@ -39,6 +39,8 @@ pub struct Watch {
     pub history: bool,
     /// Every event with its cause, every message, who was what when.
     pub trace: bool,
+    /// The trace goes on through the audit.
+    pub audit: bool,
 }
 
 /// One run under way. Cloning it forks it.
@@ -250,7 +252,8 @@ impl Session {
             if self.world.limit_hit().is_some() || done(self) {
                 return;
             }
-            if self.world.keeps_causes() && self.is_over() {
+            // A trace keeps them, so that its events have the same numbers however far it goes.
+            if self.world.keeps_causes() && !self.watch.trace && self.is_over() {
                 self.world.end_causes(); // nothing that lies ahead belongs to an outage's path
             }
             let second = self.world.now().as_nanos() / 1_000_000_000 + 1;

@@ -79,7 +79,7 @@ fn whoever_watches_moves_nothing() {
     assert_eq!(awake.history_digest, at_ease.history_digest);
     for bits in 1..16 {
         let [story, census, history, trace] = [1, 2, 4, 8].map(|bit| bits & bit != 0);
-        let watch = Watch { story, census, history, trace };
+        let watch = Watch { story, census, history, trace, audit: trace && history };
         let seen = case.open(1, watch).finish_watched();
         let found =
             (!seen.record.census.is_empty(), !seen.history.is_empty(), seen.trace.is_some());

@@ -122,6 +122,21 @@ fn a_trace_is_narrowed_until_it_tells_why() {
 }
 
 #[test]
+fn a_trace_of_the_audit_shows_the_event_that_a_verdict_names() {
+    const LOST: &str = "scenarios/cases/data/lost-before-its-writer-deletes-it.toml";
+    let (report, _, _) = hadr(&["run", LOST]);
+    let events = report.lines().find_map(|line| line.trim().strip_prefix("events "));
+    let event = events.and_then(|all| all.rsplit(' ').next()).expect("the verdict names events");
+    let shows = |flags: &[&str]| {
+        hadr(&[&["trace", LOST], flags].concat()).0.contains(&format!("#{event}  "))
+    };
+    assert_eq!(
+        [shows(&["--from", "0"]), shows(&["--audit"]), shows(&["--past", event])],
+        [false, true, true]
+    );
+}
+
+#[test]
 fn a_stored_run_is_drawn_and_exported() {
     let folder = tempfile::tempdir().expect("a folder for temporary files");
     let out = folder.path().to_string_lossy().into_owned();
