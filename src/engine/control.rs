@@ -276,10 +276,11 @@ impl World {
         DiskImage(self.core.processes[process.index()].volume.clone())
     }
 
-    /// Gives a process the files of a copy instead of its own.
+    /// Gives a process the files of a copy instead of its own. Its disk stays as full as it is.
     pub fn restore_disk(&mut self, process: ProcessId, image: &DiskImage) {
         self.fault_at(process);
-        self.core.processes[process.index()].volume = image.0.clone();
+        let volume = &mut self.core.processes[process.index()].volume;
+        volume.full = std::mem::replace(volume, image.0.clone()).full;
     }
 
     /// The wall clock of a host jumps.

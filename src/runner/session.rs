@@ -409,7 +409,11 @@ impl Session {
         self.measures.observe(entry, &fact);
         self.oracle.observe(entry, &fact);
         self.sometimes.observe(entry.by, &fact);
-        self.claims.observe(entry.by, &fact);
+        // A trigger knows a process by the role that it has just taken, or just lost.
+        let is_loss = matches!(fact, Fact::RoleLost { .. });
+        if !is_loss {
+            self.claims.observe(entry.by, &fact);
+        }
         if let Some(behaviour) = &mut self.behaviour {
             behaviour.observe(entry.at, entry.by, &fact);
         }
@@ -421,6 +425,9 @@ impl Session {
         }
         let who = (&*self.population, &*self.registry, &self.claims);
         self.injuries.on_fact(entry, &fact, &self.world, &who);
+        if is_loss {
+            self.claims.observe(entry.by, &fact);
+        }
         self.story.fact(entry, &fact, (&self.world, &self.names));
         if self.watch.history || self.watch.trace {
             self.history.push(*entry);

@@ -79,6 +79,54 @@ fn of_two_faults_that_hold_one_host_the_last_to_end_lets_it_go() {
     }
 }
 
+#[test]
+fn a_process_is_away_for_as_long_as_its_own_fault_says() {
+    let zk1 = |kind, fields| fault(kind, "zk1", fields);
+    for (plan, away_s) in [
+        (
+            vec![
+                zk1("supervise", "at = '1s'\nuntil = 'never'"),
+                zk1("restart", "at = '5s'\ndown = '40s'"),
+            ],
+            40,
+        ),
+        (
+            vec![
+                zk1("kill", "at = '1s'\nuntil = 'never'"),
+                zk1("restart", "at = '2s'\ndown = '1s'"),
+                zk1("kill", "at = '20s'\nfor = '20s'\nname = 'again'"),
+            ],
+            20,
+        ),
+    ] {
+        let record = run(&plan.concat());
+        assert!((away_s..away_s + 6).contains(&silence_s(&record)), "{plan:?}");
+    }
+}
+
+#[test]
+fn a_copy_of_a_full_disk_is_not_full() {
+    let plan = fault("disk-full", "zk1", "at = '5s'\nfor = '5s'")
+        + &fault("restore", "zk1", "taken = '8s'\nat = '20s'");
+    let record = run_on("zookeeper = 3", "zk-write", &plan);
+    assert!(
+        record.exits.iter().all(|exit| Some(exit.at) < record.faults[1].at),
+        "{:?}",
+        record.exits
+    );
+}
+
+#[test]
+fn who_has_just_lost_a_role_is_still_known_by_it() {
+    let plan = fault("kill", "zk-leader", "at = '5s'\nfor = '5s'")
+        + &fault(
+            "stop",
+            "zookeeper",
+            "on = { lost = 'leader', by = 'zk-leader' }\nfor = '1s'\npick = 'all'",
+        );
+    assert!(run_on("zookeeper = 3", "zk-write", &plan).faults[1].at.is_some());
+}
+
 /// Whoever is killed tells it; whoever goes away does not, and costs a read time-out.
 #[test]
 fn a_fault_within_a_span_strikes_anywhere_in_it_and_a_burst_keeps_its_distances() {

@@ -204,10 +204,7 @@ impl Injuries {
         }
         let Some(hold) = hold_of(kind) else { return };
         for process in &found.processes {
-            // Whoever was stopped and has died since is no longer stopped.
-            let since =
-                if hold == Hold::Stopped { world.started_at(*process) } else { SimTime::START };
-            if self.holds(hold, |at, struck| since <= at && struck.processes.contains(process)) {
+            if self.holds_process(hold, *process, world) {
                 continue;
             }
             if hold == Hold::Stopped {
@@ -237,11 +234,18 @@ impl Injuries {
     /// Starts whoever is down and not held there.
     pub(super) fn look_after(&self, processes: &[ProcessId], world: &mut World) {
         for process in processes {
-            let held = self.holds(Hold::Dead, |_, struck| struck.processes.contains(process));
+            let held = self.holds_process(Hold::Dead, *process, world)
+                || self.states.iter().any(|state| state.taken_down == Some(*process));
             if !held && !world.is_alive(*process) {
                 world.start(*process);
             }
         }
+    }
+
+    /// What struck an earlier life of a process holds it no more.
+    fn holds_process(&self, hold: Hold, process: ProcessId, world: &World) -> bool {
+        let since = world.started_at(process);
+        self.holds(hold, |at, struck| since <= at && struck.processes.contains(&process))
     }
 
     /// Whether a fault that has not ended keeps someone in that state.

@@ -70,6 +70,7 @@ impl Injuries {
                 return happened.healed.push(now);
             };
             let name = world.process_name(process).to_string();
+            self.states[index].taken_down = (nth % 2 == 0).then_some(process);
             let word = if nth % 2 == 0 {
                 world.take_down(process);
                 happened.struck.push(now);

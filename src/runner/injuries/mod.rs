@@ -68,6 +68,8 @@ struct State {
     pictures: Vec<DiskImage>,
     struck: Option<(SimTime, Struck)>,
     cuts: Vec<CutId>,
+    /// Whom a restart has taken down, and not started yet.
+    taken_down: Option<ProcessId>,
     unstruck: Option<Unstruck>,
     until: Option<SimTime>,
     over: bool,
@@ -140,6 +142,7 @@ impl Injuries {
                 pictures: Vec::new(),
                 struck: None,
                 cuts: Vec::new(),
+                taken_down: None,
                 unstruck: None,
                 until: None,
                 over: false,
