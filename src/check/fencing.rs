@@ -12,6 +12,7 @@ use super::{Family, clients};
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 use crate::scenario::fencing::{Line, always_fails, lines};
+use crate::scenario::model::Placed;
 use crate::scenario::said::Reads;
 
 const METHODS: &str = "dfs.ha.fencing.methods";
@@ -174,7 +175,10 @@ struct Fencing<'a> {
 fn each<'a>(design: &'a Design<'a>, service: &'a Nameservice<'a>) -> Vec<Fencing<'a>> {
     let mut ways: Vec<(Reads, Vec<&str>)> = Vec::new();
     for namenode in &service.namenodes {
-        let text = design.controller_reads(namenode, METHODS);
+        // A controller has copied its own NameNode's value over the bare key.
+        let reads = |namenode: &&Placed| design.controller_reads(namenode, METHODS);
+        let mut suffixed = [namenode].into_iter().chain(&service.namenodes).map(reads);
+        let text = suffixed.find(|text| text.name != METHODS).unwrap_or_else(|| reads(namenode));
         match ways.iter_mut().find(|(known, _)| *known == text) {
             Some((_, names)) => names.push(&namenode.name),
             None => ways.push((text, vec![namenode.name.as_str()])),
@@ -272,8 +276,7 @@ impl Fencing<'_> {
         (lines.join("\n"), sets)
     }
 
-    /// A scenario's controllers fence every NameNode as their own: where methods differ, no drill
-    /// shows anything.
+    /// A drill strikes whoever is active: where methods differ, it may show nothing.
     fn shown(&self, finding: Finding, drill: Drill) -> Option<Finding> {
         Some(if self.whom.is_none() { finding.shown_by(drill) } else { finding })
     }

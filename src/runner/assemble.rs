@@ -49,12 +49,9 @@ fn contention(cpu: Cpu, seed: u64) -> Contention {
     Contention { factor_ppm: factor.as_nanos(), spread_ppm, wait, wait_spread_ppm }
 }
 
-/// What a process belongs to if nobody says it: there is one nameservice then.
-const ONLY_GROUP: &str = "ns1";
-
 fn group_of(process: &model::Placed, registry: &Registry) -> Option<String> {
     let grouped = registry.role(&process.built_by).is_some_and(|role| role.grouped);
-    process.group.clone().or_else(|| grouped.then(|| ONLY_GROUP.to_string()))
+    process.group.clone().or_else(|| grouped.then(|| model::ONLY_GROUP.to_string()))
 }
 
 /// Builds the world of a scenario.

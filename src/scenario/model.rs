@@ -13,6 +13,9 @@ use crate::faults::Fault;
 
 pub use crate::systems::{Arrival, Load};
 
+/// What a process belongs to if nobody says it: there is one nameservice then.
+pub const ONLY_GROUP: &str = "ns1";
+
 /// One design under one load and one list of faults.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scenario {

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use super::complaint::{Place, Sources};
-use super::model::{Placed, Scenario};
+use super::model::{ONLY_GROUP, Placed, Scenario};
 use super::settings::find;
 use super::source::SET;
 use super::tree::{Node, Table};
@@ -150,7 +150,7 @@ impl Scenario {
         let row = rows.into_iter().find(|row| row.name() == key);
         let row = row.unwrap_or_else(|| panic!("{key} is no key"));
         let config = self.settings.config_of(process);
-        let config = config.scoped(whom.group.as_deref(), Some(&whom.name));
+        let config = config.scoped(whom.group.as_deref().or(Some(ONLY_GROUP)), Some(&whom.name));
         let (name, text, stock) = match config.said(*row) {
             Some((name, text)) => (name.to_string(), text.to_string(), false),
             None => (key.to_string(), row.stock_text(config.profile()), true),

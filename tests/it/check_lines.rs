@@ -214,7 +214,10 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (&["zoo.zookeeper.forceSync = no"], "keys/misspelt", &["instead: forceSync = no"]),
     (&["dfs.ha.fencing.methods = sshfence()"], "fencing/unreadable", &["\"sshfence()\""]),
     (
-        &["dfs.ha.fencing.methods.ns1.nn2 = sshfence"],
+        &[
+            "dfs.ha.fencing.methods.ns1.nn1 = shell(/bin/true)",
+            "dfs.ha.fencing.methods.ns1.nn2 = sshfence",
+        ],
         "fencing/ssh-alone",
         &["an active nn2", "instead: dfs.ha.fencing.methods.ns1.nn2 = "],
     ),

@@ -457,6 +457,13 @@ fn a_design_that_does_worse_than_its_baseline_fails_a_job() {
 }
 
 #[test]
+fn a_check_reads_the_suffixes_of_a_nameservice_that_nobody_has_named() {
+    let (text, _, status) =
+        outcome(&["check", "scenarios/cases/fenced-by-the-victims-methods.toml"]);
+    assert!(status == 1 && text.contains("fencing/always-fails"), "{text}");
+}
+
+#[test]
 fn a_check_names_the_line_and_ends_with_what_it_found() {
     let root = env!("CARGO_MANIFEST_DIR");
     let file = |name: &str| format!("{root}/tests/field/12-the-cleanest/{name}");

@@ -109,11 +109,9 @@ fn a_copy_of_a_full_disk_is_not_full() {
     let plan = fault("disk-full", "zk1", "at = '5s'\nfor = '5s'")
         + &fault("restore", "zk1", "taken = '8s'\nat = '20s'");
     let record = run_on("zookeeper = 3", "zk-write", &plan);
-    assert!(
-        record.exits.iter().all(|exit| Some(exit.at) < record.faults[1].at),
-        "{:?}",
-        record.exits
-    );
+    let since = record.timeline.iter().filter(|line| record.faults[1].at < Some(line.at));
+    let tries = since.filter(|line| line.who == "zk1" && line.what == "looks for a leader");
+    assert_eq!(tries.count(), 1);
 }
 
 #[test]

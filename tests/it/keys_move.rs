@@ -334,6 +334,7 @@ const WHERE: &[(&str, &[&str])] = &[
             "nopreempt",
             "preempt_delay",
             "priority",
+            "track_script",
             "vrrp_script fall",
             "vrrp_script interval",
             "vrrp_script rise",

@@ -40,6 +40,8 @@ pub(super) struct Cluster {
     pub(super) client_only: bool,
     /// The databases are PostgreSQL servers under Patroni.
     pub(super) is_postgres: bool,
+    /// Their files have options that MariaDB does not know.
+    pub(super) is_mysql: bool,
     /// The tables lie in an embedded Derby.
     pub(super) derby: bool,
     /// Remarks on what was read.
@@ -186,6 +188,13 @@ impl Deriver<'_> {
             if of.is_empty() && listed.contains(',') {
                 let note = format!("no {key}: nameservice {name} is left out");
                 self.note(self.place("dfs.nameservices"), &note);
+            } else if name.contains('.') && !of.is_empty() {
+                let claim = format!(
+                    "nameservice {}: expected no dot, which keys' suffixes would end at",
+                    shortened(&name)
+                );
+                let wrong = Wrong::at(self.place("dfs.nameservices"), claim);
+                return Err(wrong.hint("Hadoop allows one; write - for it in copies of the files"));
             } else if !of.is_empty() {
                 ids.push((name, of));
             }

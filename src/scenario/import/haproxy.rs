@@ -88,6 +88,8 @@ struct Reader {
     found: Balancers,
     /// What the last `defaults` says.
     defaults: BTreeMap<String, Line>,
+    /// And those that have a name.
+    named: BTreeMap<String, BTreeMap<String, Line>>,
     section: Section,
     /// How many of its servers say `no-check`.
     exempt: usize,
@@ -106,6 +108,9 @@ impl Reader {
             section.settings.entry("check".to_string()).or_insert_with(unchecked);
         }
         if section.title.starts_with("defaults") {
+            if let Some(name) = section.title.split(' ').nth(1) {
+                self.named.insert(name.to_string(), section.settings.clone());
+            }
             self.defaults = section.settings;
         } else if !section.servers.is_empty() {
             self.found.sections.push(section);
@@ -121,7 +126,11 @@ impl Reader {
             [first, ..] if SECTIONS.contains(first) => {
                 self.end();
                 let inherits = ["listen", "backend"].contains(first);
-                let settings = if inherits { self.defaults.clone() } else { BTreeMap::new() };
+                let inherited = match words {
+                    [.., "from", name] if inherits || *first == "defaults" => self.named.get(*name),
+                    _ => inherits.then_some(&self.defaults),
+                };
+                let settings = inherited.cloned().unwrap_or_default();
                 let title = words.join(" ");
                 self.section = Section { title, place, servers: Vec::new(), settings };
             }

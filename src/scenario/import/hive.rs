@@ -87,8 +87,11 @@ fn servers_of(url: &str) -> Option<(&str, Vec<String>)> {
     Some((product, list(servers)))
 }
 
-/// A span in Hadoop's spelling; Hive's is wider (`MetastoreConf.convertTimeStr`).
-pub(super) fn span(text: &str) -> String {
+/// The one modelled key whose bare number is days.
+const IN_DAYS: &str = "metastore.repl.event.db.listener.timetolive";
+
+/// A key's span in Hadoop's spelling; Hive's is wider (`MetastoreConf.convertTimeStr`).
+pub(super) fn span(key: &str, text: &str) -> String {
     const UNITS: [(&str, &str); 7] = [
         ("day", "d"),
         ("hour", "h"),
@@ -100,6 +103,7 @@ pub(super) fn span(text: &str) -> String {
     ];
     let text = text.to_lowercase();
     let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
+    let unit = if unit.is_empty() && key == IN_DAYS { "d" } else { unit };
     let short = UNITS.iter().find(|(long, _)| unit.starts_with(long));
     format!("{}{}", number.trim(), short.map_or(unit, |(_, short)| short))
 }
@@ -182,7 +186,9 @@ mod tests {
 
     #[test]
     fn spans_in_every_spelling() {
-        let read = ["600sec", "600S", "1hour", "5 minutes", "20msec", "7", "3weeks"].map(span);
+        let read = ["600sec", "600S", "1hour", "5 minutes", "20msec", "7", "3weeks"]
+            .map(|text| span("", text));
         assert_eq!(read, ["600s", "600s", "1h", "5m", "20ms", "7", "3weeks"]);
+        assert_eq!(["10", "10s"].map(|text| span(super::IN_DAYS, text)), ["10d", "10s"]);
     }
 }

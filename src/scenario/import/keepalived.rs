@@ -38,6 +38,7 @@ const VIRTUAL_SERVER: [&str; 6] =
     ["lb_algo", "delay_loop", "connect_timeout", "retry", "delay_before_retry", "quorum"];
 /// Keywords that have a key and stand alone.
 const SWITCHES: [&str; 3] = ["alpha", "inhibit_on_failure", "nopreempt"];
+const TRACK_SCRIPT: &str = "track_script";
 /// What says who is meant, whom to write to, or what is so anyway.
 const SILENT: [&str; 14] = [
     "state",
@@ -45,7 +46,7 @@ const SILENT: [&str; 14] = [
     "virtual_router_id",
     "router_id",
     "preempt",
-    "track_script",
+    TRACK_SCRIPT,
     "virtual_ipaddress",
     "notification_email",
     "notification_email_from",
@@ -60,14 +61,23 @@ const SECRETS: [&str; 4] = ["authentication", "auth_pass", "auth_hmac", "passwor
 /// Reads a configuration.
 pub(super) fn read(source: usize, text: &str) -> Result<Keepalived, Wrong> {
     let mut found = Keepalived::default();
-    for block in &blocks::read(source, text)? {
+    let blocks = blocks::read(source, text)?;
+    let instance = blocks.iter().find(|block| block.key() == "vrrp_instance");
+    let inside = || instance.iter().flat_map(|instance| &instance.inside);
+    let scripts = inside().filter(|one| one.key() == TRACK_SCRIPT).flat_map(|one| &one.inside);
+    let tracked: Vec<&str> = scripts.map(Statement::key).collect();
+    for block in &blocks {
         match block.key() {
             "global_defs" => found.global(block),
-            "vrrp_script" => found.script(block),
+            "vrrp_script" if tracked.contains(&block.rest().as_str()) => found.script(block),
             "vrrp_instance" if found.instance.is_none() => found.instance(block),
             "virtual_server" => found.virtual_server(block),
             _ => found.unread(block.words.join(" "), "", block.place),
         }
+    }
+    let watches = inside().any(|one| [TRACK_SCRIPT, "track_process"].contains(&one.key()));
+    if let Some(instance) = instance.filter(|_| !watches && found.virtual_servers.is_empty()) {
+        found.set(TRACK_SCRIPT, "false", instance.place);
     }
     Ok(found)
 }
@@ -113,11 +123,20 @@ impl Keepalived {
 
     fn instance(&mut self, block: &Statement) {
         let mut instance = Instance { place: block.place, ..Instance::default() };
+        let is_master =
+            block.inside.iter().any(|one| one.key() == "state" && one.rest() == "MASTER");
         for one in &block.inside {
             let address = |word: Option<&String>| {
                 word.map(|word| (word.clone(), one.place)).filter(|(word, _)| !word.is_empty())
             };
             match one.key() {
+                key @ ("nopreempt" | "preempt_delay") if is_master => {
+                    self.unread(
+                        format!("(cleared under state MASTER) {key}"),
+                        one.rest(),
+                        one.place,
+                    );
+                }
                 key @ ("advert_int" | "priority" | "preempt_delay") => {
                     self.set(key, &one.rest(), one.place)
                 }
@@ -190,7 +209,8 @@ vrrp_script chk { script \"/bin/true\"
     interval 2
 }
 vrrp_instance VI_1 {
-    state MASTER
+    state BACKUP
+    track_script { chk }
     priority 150
     nopreempt
     preempt_delay 300
@@ -217,6 +237,14 @@ virtual_server 10.0.0.1 9083 {
     lb_kind NAT
 }
 ";
+
+    #[test]
+    fn what_the_instance_does_not_use_is_not_taken() {
+        let text = TEXT.replace("BACKUP", "MASTER").replace("track_script { chk }", "");
+        let alone = text.split("virtual_server").next().expect("what stands before");
+        let found = read(0, alone).expect("it can be read");
+        assert_eq!(Vec::from_iter(found.settings.keys()), ["priority", TRACK_SCRIPT]);
+    }
 
     #[test]
     fn the_innermost_word_counts_and_the_first_server_speaks_for_all() {

@@ -38,7 +38,7 @@ use environment::Environment;
 pub use files::Files;
 pub use hive::read_timeout;
 use hosts::HostTable;
-use options::{Line, is_on, read_flags, read_my_cnf, switched};
+use options::{Line, is_mysqls, is_on, read_flags, read_my_cnf, switched};
 use resources::{Resources, Rows, Set};
 use secrets::{repeated, said_openly};
 use stack::Stack;
@@ -51,7 +51,7 @@ const NEVER: u64 = u32::MAX as u64;
 /// Spans that Hadoop lets be negative: the value that does the same here, and what it does
 /// (`EditLogTailer`, `ipc.Client.getRpcTimeout`, `ObserverReadProxyProvider`).
 const NEGATIVE: &[(&str, u64, &str)] = &[
-    ("dfs.client.failover.observer.auto-msync-period", NEVER, "clients call msync once"),
+    (AUTO_MSYNC, NEVER, "clients call msync once"),
     ("dfs.client.failover.observer.probe.retry.period", 0, "clients look for one at each read"),
     ("dfs.ha.log-roll.period", NEVER, "no standby asks for a roll"),
     ("dfs.ha.tail-edits.period.backoff-max", 0, "the pause does not grow"),
@@ -59,6 +59,9 @@ const NEGATIVE: &[(&str, u64, &str)] = &[
 ];
 /// What an `ha.zookeeper.quorum` that leaves servers out comes to in a scenario.
 const SERVERS: &str = "hadr.zkfc.servers";
+
+/// `ObserverReadProxyProvider` reads it with its suffix alone.
+const AUTO_MSYNC: &str = "dfs.client.failover.observer.auto-msync-period";
 
 /// Holds for the NameNode on whose host the files lie.
 const OBSERVER: &str = "dfs.namenode.observer.enabled";
@@ -111,6 +114,7 @@ pub fn import(
     };
     let (mut properties, mut hive) = (Vec::new(), Vec::new());
     read(&files.core_site, core_site, &mut properties)?;
+    notes.extend(resources::load_hdfs_default(&mut properties, &words.keys_of("hadoop")));
     read(&files.hdfs_site, hdfs_site, &mut properties)?;
     read(&files.hive_site, hive_site, &mut hive)?;
     let mut text = |path: &String| -> Result<(usize, String), Complaint> {
@@ -161,6 +165,13 @@ pub fn import(
         };
         if !stack.is_empty() {
             cluster = stack.add(cluster, &table)?;
+        }
+        if let Some(line) = stack.my_cnf.iter().flatten().find(|line| is_mysqls(&line.key)) {
+            cluster.is_mysql = true;
+            cluster.note(
+                line.place,
+                &format!("{} is MySQL's: stock values are those of 8.4", shortened(&line.key)),
+            );
         }
         let balanced = stack.settings(&mut cluster, &table, words)?;
         let unread = stack.haproxy.map(|balancers| balancers.unread).unwrap_or_default();
@@ -379,11 +390,17 @@ impl Importer<'_> {
                 self.notes.push((set.place, note));
                 return Ok(true);
             }
+            if found.name == AUTO_MSYNC {
+                let note = format!("{name} has no effect without .NAMESERVICE behind it");
+                self.notes.push((set.place, note));
+                return Ok(true);
+            }
             if found.key.name() == "dfs.ha.fencing.methods" {
                 self.note_scripts(set);
             }
             let is_hives = family == "hive" && is_span(found.key);
-            let value = if is_hives { hive::span(&set.value) } else { set.value.clone() };
+            let value =
+                if is_hives { hive::span(found.key.name(), &set.value) } else { set.value.clone() };
             let value = self.negative(found.key, set).unwrap_or(value);
             if let Some(value) = self.checked(found.key, name, (&value, set.place))? {
                 keys.add(found.name, value, set.place);
@@ -455,9 +472,18 @@ impl Importer<'_> {
             let Some(found) = find(&keys.rows, name) else { continue };
             let (off, on) = found.key.sweep_text();
             let is_switch = [("OFF", "ON"), ("false", "true")].contains(&(&*off, &*on));
-            let is_on = switched.as_ref().map_or_else(|| is_on(&line.value), |(_, on)| Some(*on));
+            let is_on =
+                switched.as_ref().map_or_else(|| is_on(family, &line.value), |(_, on)| Some(*on));
             let value = match is_on.filter(|_| is_switch) {
                 Some(true) => on,
+                Some(false)
+                    if line.value.starts_with(['y', 'Y', 't', 'T']) && switched.is_none() =>
+                {
+                    let note =
+                        format!("{name} is off: the server takes only 1, on and true for on");
+                    self.notes.push((line.place, note));
+                    off
+                }
                 Some(false) => off,
                 // A number as large as the server takes says "never", and so do 49 days.
                 None if is_span(found.key) && line.value.parse().is_ok_and(|n: u64| NEVER < n) => {

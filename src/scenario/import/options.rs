@@ -76,7 +76,7 @@ pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Wrong>
         let name = name.strip_prefix("loose_").unwrap_or(&name);
         let value = unquoted(value);
         // The stronger switch turns the weaker one on, and never off.
-        let is_read_only = name == "super_read_only" && is_on(value) == Some(true);
+        let is_read_only = name == "super_read_only" && is_on("mysql", value) == Some(true);
         let name = if is_read_only { "read_only" } else { name };
         // MariaDB keeps one value under both names.
         let days = (name == "expire_logs_days").then(|| value.parse::<u64>().ok()).flatten();
@@ -150,9 +150,21 @@ pub(super) fn switched(family: &str, name: &str) -> Option<(String, bool)> {
     found.next().map(|(name, on)| (name.to_string(), *on))
 }
 
-/// Whether a flag is on. None: it says neither.
-pub(super) fn is_on(value: &str) -> Option<bool> {
+/// Whether only MySQL knows an option, and not MariaDB.
+pub(super) fn is_mysqls(name: &str) -> bool {
+    let starts = [
+        "gtid_mode",
+        "enforce_gtid_consistency",
+        "rpl_semi_sync_source_",
+        "rpl_semi_sync_replica_",
+    ];
+    starts.iter().any(|start| name.starts_with(start))
+}
+
+/// Whether a flag is on. None: it says neither. A MySQL server takes `yes` for off (`my_getopt`).
+pub(super) fn is_on(family: &str, value: &str) -> Option<bool> {
     match value.to_ascii_lowercase().as_str() {
+        "t" | "yes" | "y" if family == "mysql" => Some(false),
         "" | "1" | "on" | "true" | "t" | "yes" | "y" => Some(true),
         "0" | "off" | "false" | "f" | "no" | "n" => Some(false),
         _ => None,

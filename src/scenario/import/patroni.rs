@@ -15,6 +15,15 @@ use super::options::Line;
 /// one wins.
 const ABOVE: [&str; 4] =
     ["bootstrap.dcs.postgresql.parameters.", "postgresql.parameters.", "bootstrap.dcs.", ""];
+/// What a member takes from the store alone, whatever its own file says.
+const DYNAMIC: [&str; 6] = [
+    "ttl",
+    "loop_wait",
+    "retry_timeout",
+    "maximum_lag_on_failover",
+    MODE,
+    "synchronous_mode_strict",
+];
 const ADDRESS: &str = "postgresql.connect_address";
 const MODE: &str = "synchronous_mode";
 const LOCKS: &str = "zookeeper.hosts";
@@ -83,7 +92,13 @@ pub(super) fn settings(lines: Vec<Line>) -> Vec<Line> {
     let of_first = lines.into_iter().filter(|line| Some(source(line.place)) == first);
     let short = |line: Line| {
         let above = ABOVE.iter().position(|above| line.key.starts_with(above)).unwrap_or_default();
-        (above, Line { key: line.key[ABOVE[above].len()..].to_string(), ..line })
+        let key = match &line.key[ABOVE[above].len()..] {
+            key if ABOVE[above].is_empty() && DYNAMIC.contains(&key) => {
+                format!("(outside bootstrap.dcs) {key}")
+            }
+            key => key.to_string(),
+        };
+        (above, Line { key, ..line })
     };
     let mut short: Vec<(usize, Line)> = of_first.map(short).collect();
     short.sort_by_key(|(above, _)| *above);

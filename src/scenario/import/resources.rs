@@ -27,6 +27,21 @@ const OLDER: &[(&str, &str)] = &[
     ("dfs.name.edits.dir", "dfs.namenode.edits.dir"),
 ];
 
+/// Hadoop loads `hdfs-default.xml` behind `core-site.xml`: takes from the latter's properties those
+/// that it overwrites, and says so.
+pub(super) fn load_hdfs_default(
+    of_core_site: &mut Vec<Property>,
+    rows: &Rows,
+) -> Vec<(Place, String)> {
+    let stock: BTreeSet<&str> = include_str!("hdfs-default.txt").lines().skip(1).collect();
+    let is_overwritten =
+        |one: &mut Property| !one.is_final && stock.contains(newest(&one.name, rows));
+    let note = |Property { name, place, .. }| {
+        (place, format!("{name} has no effect in core-site.xml: hdfs-default.xml overwrites it"))
+    };
+    of_core_site.extract_if(.., is_overwritten).map(note).collect()
+}
+
 /// Keys by each of their names.
 pub(super) type Rows = BTreeMap<&'static str, &'static dyn Key>;
 

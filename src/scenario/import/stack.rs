@@ -148,7 +148,7 @@ impl Stack {
         }
         let waits = |line: &&Line| {
             ["rpl_semi_sync_master_enabled", "rpl_semi_sync_source_enabled"].contains(&&*line.key)
-                && is_on(&line.value) == Some(true)
+                && is_on("mysql", &line.value) == Some(true)
         };
         if let Some(line) = self.my_cnf.iter().flatten().find(waits)
             && cluster.count(DATABASE) == 1
@@ -283,8 +283,9 @@ fn add_daemons(cluster: &mut Cluster, flags: &mut [Line], table: &HostTable) -> 
         line.used = true;
         Some((line.value.clone(), line.place))
     };
-    let is_double =
-        |said: Option<(String, Place)>| said.is_some_and(|(value, _)| is_on(&value) == Some(true));
+    let is_double = |said: Option<(String, Place)>| {
+        said.is_some_and(|(value, _)| is_on("impala", &value) == Some(true))
+    };
     let statestoreds = ["state_store_host", "state_store_2_host", "state_store_peer_host"];
     let statestoreds: Vec<_> = statestoreds.map(&mut take).into_iter().flatten().collect();
     let two_statestoreds = is_double(take("enable_statestored_ha"));

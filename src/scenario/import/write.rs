@@ -110,7 +110,7 @@ impl Writing<'_> {
             let profile = match keys.family {
                 "hadoop" => files.profile.as_deref().or(keys.profile),
                 // Else a design that takes this configuration keeps its own product.
-                "mysql" => has_group.then_some("mysql-8.4"),
+                "mysql" => (has_group || self.cluster.is_mysql).then_some("mysql-8.4"),
                 _ => keys.profile,
             };
             self.section(&mut out, keys, profile);

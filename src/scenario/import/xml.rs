@@ -241,7 +241,7 @@ impl State {
         match (name.as_str(), &mut self.property) {
             ("name", Some(property)) => property.name = text.trim().to_string(),
             ("value", Some(property)) => property.value = text,
-            ("final", Some(property)) => property.is_final = text.trim() == "true",
+            ("final", Some(property)) => property.is_final = text == "true",
             ("property", _) => {
                 let Some(property) = self.property.take() else { return };
                 if property.name.is_empty() || property.value == ABSENT {

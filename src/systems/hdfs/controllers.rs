@@ -242,7 +242,28 @@ fn zkfc(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
         format: build.size(FORMAT_ZK) != 0,
         rules: rules(build, &config),
     };
-    Ok(Box::new(Zkfc::new(Arc::new(Settings::from_config(&config, &place)?))))
+    let mut settings = Settings::from_config(&config, &place)?;
+    add_victims(&mut settings.fencer, build, placed)?;
+    Ok(Box::new(Zkfc::new(Arc::new(settings))))
+}
+
+/// The NameNodes for which the files of who fences name methods of their own.
+fn add_victims(
+    fencer: &mut Arc<FencerSettings>,
+    build: &Build<'_>,
+    placed: &Placed,
+) -> Result<(), String> {
+    let Some(group) = placed.group.as_deref() else { return Ok(()) };
+    for victim in build.population.of_group(NAMENODE, Some(group)) {
+        let of_all = format!("{}.{group}", keys::DFS_HA_FENCING_METHODS.name);
+        let own = format!("{of_all}.{}", victim.name);
+        if [own, of_all].iter().any(|key| placed.config.written(key).is_some()) {
+            let config = placed.config.clone().scoped(Some(group), Some(&victim.name));
+            let methods = FencerSettings::from_config(&config, &Rules::HONEST)?.methods;
+            Arc::make_mut(fencer).of_victims.push((victim.process, methods));
+        }
+    }
+    Ok(())
 }
 
 fn sshd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -264,11 +285,9 @@ fn haadmin(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let group = placed.group.as_deref();
     let nodes = targets(build, group)?;
     let config = placed.config.clone().scoped(group, None);
-    Ok(Box::new(HaAdmin::new(Arc::new(HaAdminSettings::from_config(
-        &config,
-        &nodes,
-        rules(build, &config),
-    )?))))
+    let mut settings = HaAdminSettings::from_config(&config, &nodes, rules(build, &config))?;
+    add_victims(&mut settings.fencer, build, placed)?;
+    Ok(Box::new(HaAdmin::new(Arc::new(settings))))
 }
 
 /// A typed command: flags and names.

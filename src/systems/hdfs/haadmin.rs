@@ -104,7 +104,7 @@ const LAUNCHED: u32 = 1;
 pub struct HaAdminSettings {
     nodes: Vec<HaTarget>,
     automatic: bool,
-    fencer: Arc<FencerSettings>,
+    pub(super) fencer: Arc<FencerSettings>,
     /// `getProxy(conf, rpcTimeoutToNewActive)`; of `gracefulFailover` too.
     promotion: CallPolicy,
     /// `getProxy(conf, rpcTimeoutForChecks)`.

@@ -66,6 +66,14 @@ key_table! {
         sweep: (1, 10),
         mechanism: "keepalived/checks",
     }
+    /// Whether a script watches the server on its host; else the address stays with a dead one.
+    TRACK_SCRIPT: bool {
+        name: "track_script",
+        unit: Plain,
+        stock: &[(KEEPALIVED_2_3, true)],
+        sweep: (false, true),
+        mechanism: "keepalived/checks",
+    }
     /// Good checks in a row after which a host takes part again.
     SCRIPT_RISE: u64 {
         name: "vrrp_script rise",

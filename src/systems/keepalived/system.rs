@@ -118,7 +118,8 @@ fn daemon(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     if build.population.of_role(DIRECTOR).next().is_some() {
         return Err(format!("{}: the address belongs to the directors ({DIRECTOR})", placed.name));
     }
-    let daemon = vrrp(build, placed, (server.process, Some(HMS_PORT)));
+    let tracked = placed.config.get(keys::TRACK_SCRIPT).then_some(HMS_PORT);
+    let daemon = vrrp(build, placed, (server.process, tracked));
     Ok(Box::new(daemon.ok_or_else(|| format!("{}: no {ADDRESS} to bring", placed.name))?))
 }
 

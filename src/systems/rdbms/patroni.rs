@@ -78,26 +78,37 @@ impl PatroniOptions {
         zookeeper: Vec<(ProcessId, Port)>,
         rules: Rules,
     ) -> PatroniOptions {
-        let loop_wait = config.get(keys::LOOP_WAIT);
+        let [ttl, loop_wait, retry_timeout] =
+            adjusted([keys::TTL, keys::LOOP_WAIT, keys::RETRY_TIMEOUT].map(|key| config.get(key)));
         let strict = config.get(keys::SYNCHRONOUS_MODE_STRICT);
         PatroniOptions {
             own,
             servers,
             zookeeper: ZkOptions {
                 servers: zookeeper,
-                session_timeout: config.get(keys::TTL),
+                session_timeout: ttl,
                 silence_max: Some(loop_wait.saturating_sub(ROUND_MARGIN).max(ROUND_MARGIN)),
                 base_kind: ZOOKEEPER,
             },
             loop_wait,
-            retry_timeout: config.get(keys::RETRY_TIMEOUT),
+            retry_timeout,
             lag_max: config.get(keys::MAXIMUM_LAG_ON_FAILOVER) / TRANSACTION_BYTES,
             sync: config.get(keys::SYNCHRONOUS_MODE).then_some(strict),
             hang_max: (config.get(keys::WATCHDOG_MODE) == "required")
-                .then(|| config.get(keys::TTL).saturating_sub(SAFETY_MARGIN)),
+                .then(|| ttl.saturating_sub(SAFETY_MARGIN)),
             rules,
         }
     }
+}
+
+/// `Config._validate_and_adjust_timeouts`: a round and two tries fit into the lock's life.
+fn adjusted([ttl, loop_wait, retry]: [SimDuration; 3]) -> [SimDuration; 3] {
+    let [second, retry_min, ttl_min] = [1, 3, 20].map(SimDuration::from_secs);
+    let (ttl, retry) = (ttl.max(ttl_min), retry.max(retry_min));
+    if ttl < second + retry.times(2) {
+        return [ttl, second, SimDuration::from_secs((ttl.as_millis() / 1_000 - 1) / 2)];
+    }
+    [ttl, loop_wait.clamp(second, ttl.saturating_sub(retry.times(2))), retry]
 }
 
 /// What it waits for.
@@ -565,6 +576,21 @@ impl Process for Patroni {
             SERVERS_OVER => "patroni status time-out",
             NAMED => "patroni synchronous standby",
             _ => self.zk.tag_name(tag).unwrap_or("timer"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn timers_that_do_not_fit_into_the_lock_are_shortened() {
+        let spans = |secs: [u64; 3]| secs.map(SimDuration::from_secs);
+        for (said, taken) in
+            [([30, 10, 10], [30, 10, 10]), ([25, 10, 10], [25, 5, 10]), ([10, 10, 10], [20, 1, 9])]
+        {
+            assert_eq!(adjusted(spans(said)), spans(taken));
         }
     }
 }

@@ -256,7 +256,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The database.
 pub const SYSTEM: System = System {
     name: "rdbms",
-    model_version: 7,
+    model_version: 8,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {

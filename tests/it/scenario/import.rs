@@ -66,6 +66,30 @@ fn properties(pairs: &[(&str, &str)]) -> String {
     format!("<configuration>\n{}</configuration>\n", pairs.iter().map(row).collect::<String>())
 }
 
+/// As `hdfs getconf -confKey` of 3.4.1 has it.
+#[test]
+fn what_hadoop_does_not_read_there_is_not_taken() {
+    let txns = "dfs.namenode.checkpoint.txns";
+    let msync = "dfs.client.failover.observer.auto-msync-period";
+    let core = properties(&[(txns, "77"), (msync, "0"), ("ipc.client.connect.timeout", "7000")]);
+    let import = |core: &str| {
+        import_files(&[("core-site.xml", core), ("hdfs-site.xml", HDFS), ("zoo.cfg", ZOO)])
+    };
+    let is_taken = |toml: &str, key: &str| {
+        toml.lines().any(|line| !line.starts_with('#') && line.contains(key))
+    };
+    let Imported { toml, notes, .. } = import(&core).expect("the example");
+    assert_eq!(
+        [txns, msync, "connect.timeout"].map(|key| is_taken(&toml, key)),
+        [false, false, true]
+    );
+    assert_eq!(notes.iter().filter(|note| note.contains("has no effect")).count(), 2, "{notes:?}");
+    let pinned = core.replace("77</value>", "77</value><final>true</final>");
+    assert!(is_taken(&import(&pinned).expect("the example").toml, txns));
+    let dotted = properties(&[("dfs.nameservices", "a.b"), ("dfs.ha.namenodes.a.b", "nn1,nn2")]);
+    assert!(import_files(&[("hdfs-site.xml", &dotted)]).is_err_and(|why| why.contains("no dot")));
+}
+
 #[test]
 fn however_lines_end_they_say_the_same() {
     let with = |end: &str| {

@@ -491,3 +491,20 @@ fn advice_is_for_the_servers_that_the_files_name() {
         assert!(!finds(&[("my.cnf", others)], &format!("statements/{rule}")), "{rule}");
     }
 }
+
+/// Whether the scenario that comes of one file has a line that begins so.
+fn sets(file: (&str, &str), line: &str) -> bool {
+    let (imported, _) = import_files(&[file]).expect("it can be read");
+    imported.toml.lines().any(|written| written.replace('"', "").starts_with(line))
+}
+
+#[test]
+fn a_value_is_taken_where_and_as_its_daemon_takes_it() {
+    assert!(sets(("1.yml", &format!("ttl: 99\n{PATRONI}")), "ttl = 25"));
+    let semi_sync = "[mysqld]\ngtid_mode=ON\nrpl_semi_sync_master_enabled=yes\n";
+    assert!(sets(("my.cnf", semi_sync), "profile = mysql-8.4"));
+    assert!(sets(("my.cnf", semi_sync), "rpl_semi_sync_master_enabled = OFF"));
+    let named =
+        "defaults a\n retries 7\ndefaults b\n retries 1\nlisten hms from a\n server x x:9083\n";
+    assert!(sets(("haproxy.cfg", named), "retries = 7"));
+}

@@ -20,6 +20,7 @@ use crate::clients::hadoop_ipc::{
 };
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
+use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::protocols::Outbox;
@@ -39,6 +40,8 @@ const SSH_CONNECT: u32 = 1;
 pub struct FencerSettings {
     /// `dfs.ha.fencing.methods`.
     pub methods: Methods,
+    /// NameNodes that are fenced by others: the suffix names the victim (`NNHAServiceTarget`).
+    pub of_victims: Vec<(ProcessId, Methods)>,
     /// Of the graceful call: a refused connection is repeated once whatever the key says.
     pub graceful: CallPolicy,
     /// `dfs.ha.fencing.ssh.connect-timeout`.
@@ -65,10 +68,16 @@ impl FencerSettings {
         };
         Ok(FencerSettings {
             methods: Methods::parse(&config.get(keys::DFS_HA_FENCING_METHODS), &shells),
+            of_victims: Vec::new(),
             graceful: graceful.with_rpc_timeout(graceful_fence_timeout(config)),
             ssh_connect_timeout: config.get(keys::DFS_HA_FENCING_SSH_CONNECT_TIMEOUT),
             ssh_key: !config.get(keys::DFS_HA_FENCING_SSH_PRIVATE_KEY_FILES).is_empty(),
         })
+    }
+
+    fn methods_for(&self, victim: &HaTarget) -> &Methods {
+        let own = self.of_victims.iter().find(|(namenode, _)| *namenode == victim.namenode.process);
+        own.map_or(&self.methods, |(_, methods)| methods)
     }
 }
 
@@ -149,7 +158,7 @@ impl Fencer {
     ) {
         assert!(self.run.is_none(), "one fencing at a time");
         let manner = Manner {
-            methods: self.settings.methods.list().len(),
+            methods: self.settings.methods_for(source).list().len(),
             force: manual.force,
             target_first: manual.target.is_some(),
         };
@@ -314,7 +323,7 @@ impl Fencer {
             Side::Source => &run.source,
             Side::Target => run.target.as_ref().unwrap_or(&run.source),
         };
-        match &self.settings.methods.list()[method] {
+        match &self.settings.methods_for(&run.source).list()[method] {
             Method::Powershell => return Some(Input::Tried(false)),
             Method::Shell { outcome: Shell { ends, after } } => {
                 run.waits = Waits::Shell;

@@ -111,6 +111,7 @@ key_table! {
     /// Blocks that a DataNode copies at one time.
     DFS_NAMENODE_REPLICATION_MAX_STREAMS: u64 {
         name: "dfs.namenode.replication.max-streams",
+        deprecated: &["dfs.max-repl-streams"],
         unit: Plain,
         stock: &[(HADOOP_3_4, 2)],
         sweep: (1, 100),
@@ -127,7 +128,7 @@ key_table! {
     /// From one round to the next; seconds.
     DFS_NAMENODE_REDUNDANCY_INTERVAL_SECONDS: SimDuration {
         name: "dfs.namenode.redundancy.interval.seconds",
-        deprecated: &["dfs.namenode.replication.interval"],
+        deprecated: &["dfs.namenode.replication.interval", "dfs.replication.interval"],
         unit: Secs,
         zero: Refused,
         stock: &[(HADOOP_3_4, s(3))],
@@ -137,7 +138,10 @@ key_table! {
     /// How long a copy may take before it is ordered anew; seconds.
     DFS_NAMENODE_RECONSTRUCTION_PENDING_TIMEOUT_SEC: SimDuration {
         name: "dfs.namenode.reconstruction.pending.timeout-sec",
-        deprecated: &["dfs.namenode.replication.pending.timeout-sec"],
+        deprecated: &[
+            "dfs.namenode.replication.pending.timeout-sec",
+            "dfs.replication.pending.timeout.sec",
+        ],
         unit: Secs,
         stock: &[(HADOOP_3_4, s(300))],
         sweep: (s(10), s(3_600)),
