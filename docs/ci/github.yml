@@ -13,7 +13,7 @@ on:
   workflow_dispatch:
 
 env:
-  DESIGN: scenarios/fuzz/hdfs-ha.toml   # what is searched
+  DESIGN: scenarios/fuzz/hdfs-ha.toml   # what is searched; without faults of its own
   FINDINGS: tests/findings              # what was found before; may be missing
   DISASTER: builtin/disasters/process-kill.toml   # under which it is compared
   HADR_GIT: ""                          # where hadr comes from, unless this is its own repository

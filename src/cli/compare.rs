@@ -51,6 +51,7 @@ use crate::systems::Registry;
 /// of the same name go by their paths.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
+#[command(mut_arg("shard", |shard| shard.conflicts_with_all(["junit", "sarif"])))]
 pub(super) struct CompareArgs {
     /// Architectures and disasters
     pub(super) files: Vec<String>,
@@ -166,7 +167,7 @@ pub(super) fn language(text: &str) -> Result<Language, String> {
 const STORIES_OF_RUNS_MAX: u64 = 20;
 
 /// What a design is called that the others are measured against.
-const BASELINE: &str = "baseline";
+pub(super) const BASELINE: &str = "baseline";
 
 /// The disaster of a design that brings faults of its own.
 const AS_IT_IS: &str = "as it is";
@@ -258,7 +259,9 @@ impl CompareArgs {
             // It may have the same name as its successor.
             let set = SetArgs::default();
             let baseline = (*read_scenario(file, &set, &words)?).clone();
-            let scenario = Scenario { name: BASELINE.to_string(), ..baseline };
+            // What it misses must not fail the change that mends it.
+            let scenario =
+                Scenario { name: BASELINE.to_string(), objectives: Vec::new(), ..baseline };
             designs.push(Design { scenario, file: file.clone(), set });
         }
         for (document, file) in self.documents(&files, &words)?.into_iter().zip(&files) {
@@ -289,6 +292,17 @@ impl CompareArgs {
             scenarios.push(scenario.ok().map(Arc::new));
         };
         let is_architecture = |design: &&Design| design.scenario.is_architecture();
+        let is_judged =
+            |one: &&Design| !self.fail_if_worse.is_empty() || !one.scenario.objectives.is_empty();
+        if let Some((_, disaster)) = disasters.first()
+            && let Some(Design { file, .. }) =
+                designs.iter().filter(is_judged).find(|one| !is_architecture(one))
+        {
+            let why = "would pass without having met it; leave its faults out, or the disaster";
+            return Err(Failure::BadInput(format!(
+                "{disaster}: {file} brings faults of its own, and {why}"
+            )));
+        }
         for (disaster, file) in &disasters {
             let (mut refusal, mut is_taken) = (None, false);
             for design in designs.iter().filter(is_architecture) {

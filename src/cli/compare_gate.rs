@@ -6,7 +6,7 @@
 
 use super::campaign::was_stopped;
 use super::common::complain;
-use super::compare::{CompareArgs, Design};
+use super::compare::{BASELINE, CompareArgs, Design};
 use super::{Failure, Outcome, lines};
 use crate::campaign::summary::Summary;
 use crate::campaign::worse::{self, Judgement};
@@ -26,15 +26,22 @@ pub(super) fn judge(
 ) -> Outcome {
     let mut judged = worse::judge(summary, &args.fail_if_worse);
     judged.extend(worse::unmatched(summary, &args.fail_if_worse));
-    if judged.is_empty() && !args.fail_if_worse.is_empty() {
-        complain("not decided: nothing was measured of both the baseline and another design");
-        return Err(Failure::Status(3));
-    }
     let mut all = objectives(summary, designs);
     for one in all.iter().filter(|one| args.output.style.quiet && one.property.is_some()) {
         complain(&format!("{}: {}", one.name, one.claim));
     }
-    let unasked = unasked(summary, designs);
+    let mut unasked = unasked(summary, designs);
+    if judged.is_empty() && !args.fail_if_worse.is_empty() {
+        unasked.push(Told {
+            name: BASELINE.to_string(),
+            file: args.baseline.clone().unwrap_or_default(),
+            line: 1,
+            property: Some(Told::INCONCLUSIVE.to_string()),
+            claim: "not decided: nothing was measured of both the baseline and another design"
+                .into(),
+            ..Told::default()
+        });
+    }
     unasked.iter().for_each(|one| complain(&format!("{}: {}", one.name, one.claim)));
     all.extend_from_slice(&unasked);
     let baseline = args.baseline.as_deref().unwrap_or_default();
@@ -55,7 +62,7 @@ pub(super) fn judge(
     if is_any(Some(true)) {
         return Err(Failure::Status(1));
     }
-    if is_any(None) {
+    if is_any(None) && !is_missed {
         return Err(Failure::Status(3));
     }
     if was_stopped() && !is_missed {
@@ -65,7 +72,7 @@ pub(super) fn judge(
     if !unasked.is_empty() && summary.verdict().exit_status() == 0 {
         return Err(Failure::Status(3));
     }
-    if !judged.is_empty() {
+    if !judged.is_empty() && !is_any(None) {
         complain("no worse than the baseline");
     }
     Ok(())

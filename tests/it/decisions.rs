@@ -22,6 +22,22 @@ fn a_precise_median_does_not_end_a_campaign_whose_objective_is_open() {
 }
 
 #[test]
+fn a_gate_judges_the_change_by_its_objectives_and_under_every_disaster() {
+    let folder = Folder::new();
+    let plain = folder.file("plain.toml", SMALL);
+    let missed = folder.file("missed.toml", &format!("objectives = [\"rto < 1ms\"]\n{SMALL}"));
+    let struck = folder.file("struck.toml", &format!("{SMALL}{KILL}"));
+    let kill = folder.file("kill.toml", KILL);
+    let status = |old: &str, new: &str, what: &str| {
+        let judged = ["--baseline", old, new, &kill, "--fail-if-worse", what, "--runs", "12"];
+        compared(&folder, &judged).1
+    };
+    assert_eq!(status(&missed, &plain, "rto_p50"), 0, "what the baseline misses is over");
+    assert_eq!(status(&plain, &missed, "rto_p99"), 1, "missed, though the gate is open");
+    assert_eq!(status(&struck, &struck, "rto_p50"), 2, "the disaster would not strike");
+}
+
+#[test]
 fn one_run_gives_no_advice() {
     let folder = Folder::new();
     let design = folder.file("one.toml", SMALL);
