@@ -156,6 +156,7 @@ fn cell(cell: &CellSummary) -> Value {
             let resource = json!({
                 "grades": grades, "severity": severity, "shown_by_seed": one.shown_by,
                 "services": one.services, "dual_belief_max_s": seconds(one.dual_belief_most),
+                "dual_belief_censored": one.dual_is_open,
             });
             (one.resource.clone(), resource)
         })

@@ -137,6 +137,7 @@ fn resource(resource: &ResourceRecord) -> Value {
     json!({
         "grade": found.grade(),
         "dual_belief_s": seconds(found.dual_belief),
+        "dual_belief_censored": found.dual_is_open,
         "stale_reads": found.stale_reads,
         "conflicting_writes": found.conflicting_writes,
         "first_at_s": maybe_moment(found.first_at()),

@@ -200,7 +200,11 @@ function numbers(cell, name) {
         ? row(
             say('split-brain'),
             say('grade.' + split[1]),
-            [split[0], outOf(split[2]), split[4] && say('two-believe', { span: windowOf(split[4]) })]
+            [
+              split[0],
+              outOf(split[2]),
+              split[4] && say('two-believe', { span: windowOf(split[4], split[5]) }),
+            ]
               .filter(Boolean)
               .join(' · '),
             split[3],

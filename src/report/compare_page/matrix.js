@@ -48,23 +48,24 @@ function flagsOfAll(cell) {
   const { passed, violated, inconclusive } = cell.verdicts;
   const unread = inconclusive <= cell.services[shownOf(cell)]?.rpo_censored; // said beside its RTO
   return [
-    ...splits(cell, state.service).map(([, grade, share, , s]) =>
+    ...splits(cell, state.service).map(([, grade, share, , s, open]) =>
       grade > 1
         ? flag(share.events, share.of, say('grade.' + grade))
-        : flag(share.events, share.of, `${say('grade.1')} (${windowOf(s)})`, 'doubt'),
+        : flag(share.events, share.of, `${say('grade.1')} (${windowOf(s, open)})`, 'doubt'),
     ),
     cell.objectives_missed.length ? make('em', say('missed'), 'bad') : null,
     unread ? null : flag(inconclusive, passed + violated + inconclusive, say('inconclusive'), 'doubt'),
   ];
 }
 
-const windowOf = s => (s < 1 ? `<\u00a0${span(1)}` : span(s));
+const windowOf = (s, open) => (open ? `>\u00a0${span(s)}` : s < 1 ? `<\u00a0${span(1)}` : span(s));
 
-/** The worst split brain of a cell, if there was any: resource, grade, share of runs, seed, window. */
+/** The worst split brain of a cell, if there was any: resource, grade, share, seed, window, if open. */
 function splits(cell, name) {
   const longest = Math.max(...torn(cell, name).map(([, one]) => one.dual_belief_max_s));
+  const open = torn(cell, name).some(([, one]) => one.dual_belief_censored);
   const found = torn(cell, name).flatMap(([resource, { grades, shown_by_seed }]) =>
-    grades.map((share, grade) => [resource, grade, share, shown_by_seed, longest]),
+    grades.map((share, grade) => [resource, grade, share, shown_by_seed, longest, open]),
   );
   return found
     .filter(([, grade, share]) => grade && share.events)
