@@ -437,6 +437,10 @@ fn what_can_do_nothing_has_not_struck_and_says_why() {
     for (plan, reason) in [
         (fault("cut", "everything", lasts), "no other host"),
         (fault("cut", "zk1", &format!("from = \"zk1\"\n{lasts}")), "no other host"),
+        (
+            fault("swizzle", "zk1", &format!("from = \"zk1\"\npause = \"1s\"\n{lasts}")),
+            "no other host",
+        ),
         (fault("surge", "zk1", &format!("times = 2\n{lasts}")), "no client of a workload"),
         (fault("admin", "zk1", command), "does not take these arguments"),
         (fault("disk-wipe", "jn1", &format!("files = \"snapshot\"\n{lasts}")), "no such files"),

@@ -4,6 +4,7 @@
 //! Never here: when, and who answers to a name.
 //! Modelled on: kill(1), a hypervisor, netfilter, a rack's power switch.
 
+use super::wires::others;
 use super::{Action, Injuries};
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::time::{SimDuration, SimTime};
@@ -144,6 +145,11 @@ impl Injuries {
             Kind::DiskStall => on_disks(hosts, world, |world, at| world.stall_disk(at, true)),
             Kind::DiskFull => on_disks(hosts, world, |world, at| world.fill_disk(at, true)),
             Kind::DiskLie => on_disks(hosts, world, |world, at| world.lying_disk(at, true)),
+            Kind::Swizzle { .. }
+                if hosts.iter().all(|host| others(&kind, &[*host], world, targets).is_empty()) =>
+            {
+                return Err(Unstruck::NoOther);
+            }
             Kind::Restart { .. } | Kind::Swizzle { .. } | Kind::Supervise => {
                 self.put(world.now(), Action::Turn(index, 0));
             }

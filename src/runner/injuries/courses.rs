@@ -60,8 +60,9 @@ impl Injuries {
         } else if let Kind::Swizzle { pause, .. } = state.fault.kind {
             let order = targets.shuffled(found.hosts, &state.fault.name);
             let Some(host) = order.get(nth as usize) else { return };
-            self.set_cut(index, &[*host], world, targets);
-            happened.struck.push(now);
+            if self.set_cut(index, &[*host], world, targets) {
+                happened.struck.push(now);
+            }
             self.put(now + pause, Action::Turn(index, nth + 1));
         } else if let Kind::Restart { down, pause } = state.fault.kind {
             let Some(process) = found.processes.get((nth / 2) as usize).copied() else {

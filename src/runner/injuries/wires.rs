@@ -26,17 +26,7 @@ impl Injuries {
     ) -> bool {
         let kind = &self.states[index].fault.kind;
         let Some(reach) = kind.reach() else { return false };
-        let hosts_of = |groups: &[Group]| -> Vec<HostId> {
-            groups.iter().flat_map(|group| targets.hosts_of(group, world)).collect()
-        };
-        let kept = hosts_of(&reach.except);
-        let mut lost = hosts_of(&reach.from);
-        lost.retain(|host| !kept.contains(host));
-        // Where nobody else is named, what they send each other suffers: a slow network.
-        let is_among_them = lost.iter().all(|host| hosts.contains(host)) && 1 < hosts.len();
-        if !(is_among_them && matches!(kind, Kind::Impair { .. })) {
-            lost.retain(|host| !hosts.contains(host));
-        }
+        let mut lost = others(kind, hosts, world, targets);
         if lost.is_empty() {
             return false;
         }
@@ -167,6 +157,28 @@ fn parted(shape: Shape, order: &[HostId]) -> Vec<Parted> {
                 .collect()
         }
     }
+}
+
+/// The hosts that a fault on the wires parts these from.
+pub(super) fn others(
+    kind: &Kind,
+    hosts: &[HostId],
+    world: &World,
+    targets: &Targets<'_>,
+) -> Vec<HostId> {
+    let Some(reach) = kind.reach() else { return Vec::new() };
+    let hosts_of = |groups: &[Group]| -> Vec<HostId> {
+        groups.iter().flat_map(|group| targets.hosts_of(group, world)).collect()
+    };
+    let kept = hosts_of(&reach.except);
+    let mut lost = hosts_of(&reach.from);
+    lost.retain(|host| !kept.contains(host));
+    // Where nobody else is named, what they send each other suffers: a slow network.
+    let is_among_them = lost.iter().all(|host| hosts.contains(host)) && 1 < hosts.len();
+    if !(is_among_them && matches!(kind, Kind::Impair { .. })) {
+        lost.retain(|host| !hosts.contains(host));
+    }
+    lost
 }
 
 #[cfg(test)]
