@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::cause::{Cause, Causes, What};
 use super::census::Census;
+use super::clock::Clock;
 use super::dice::{Address, Noise, Purpose, entity};
 use super::digest::Digest;
 use super::disk::{Device, Operation};
@@ -31,7 +32,7 @@ use super::tcp::address::{Holder, Through};
 use super::tcp::ipvs::Ipvs;
 use super::tcp::name::Names;
 use super::tcp::{Connection, Neighbour};
-use super::time::{LocalTime, Monotonic, SimDuration, SimTime, Wall};
+use super::time::{SimDuration, SimTime};
 use super::trace::Letter;
 use super::trigger::{MarkHit, Passed, Triggers};
 use super::volume::Volume;
@@ -173,59 +174,6 @@ pub(super) struct HostState {
     pub(super) demand: u32,
 }
 
-#[derive(Clone, Copy, Default)]
-pub(super) struct Clock {
-    /// What the monotonic clock reads at the start of the run: the host booted before it.
-    booted_ns: u64,
-    drift_ppm: i32,
-    /// Since when it drifts like that, and what it had counted by then.
-    since_ns: u64,
-    counted_ns: u64,
-    pub(super) wall_offset_ns: i64,
-}
-
-impl Clock {
-    pub(super) fn new(booted_ns: u64, drift_ppm: i32) -> Clock {
-        Clock { booted_ns, drift_ppm, ..Clock::default() }
-    }
-
-    #[inline]
-    pub(super) fn read(&self, now: SimTime, may_drift: bool) -> LocalTime {
-        let local = if may_drift { self.counted(now) } else { now.as_nanos() };
-        LocalTime {
-            monotonic: Monotonic::from_nanos(self.booted_ns + local),
-            wall: Wall::from_nanos(local.saturating_add_signed(self.wall_offset_ns)),
-        }
-    }
-
-    /// Since the start of the run.
-    #[cold]
-    fn counted(&self, now: SimTime) -> u64 {
-        let ns = now.as_nanos() - self.since_ns;
-        self.counted_ns + if self.drift_ppm == 0 { ns } else { Clock::drifted(ns, self.drift_ppm) }
-    }
-
-    #[cold]
-    fn drifted(ns: u64, drift_ppm: i32) -> u64 {
-        let rate = 1_000_000 + i128::from(drift_ppm);
-        u64::try_from(i128::from(ns) * rate / 1_000_000).unwrap_or(0)
-    }
-
-    /// It runs at another rate from now on.
-    pub(super) fn drift(&mut self, now: SimTime, drift_ppm: i32) {
-        (self.counted_ns, self.since_ns) = (self.counted(now), now.as_nanos());
-        self.drift_ppm = drift_ppm;
-    }
-
-    /// A span of this clock in the engine's time, rounded up: by its own clock no timer is early.
-    #[inline(never)]
-    pub(super) fn to_sim(self, span: SimDuration) -> SimDuration {
-        let rate = u128::try_from(1_000_000 + i128::from(self.drift_ppm)).unwrap_or(1).max(1);
-        let ns = (u128::from(span.as_nanos()) * 1_000_000).div_ceil(rate);
-        SimDuration::from_nanos(u64::try_from(ns).unwrap_or(u64::MAX))
-    }
-}
-
 #[derive(Clone)]
 pub(super) struct Core {
     pub(super) now: SimTime,
@@ -350,21 +298,37 @@ impl Core {
         Noise::of(self.address(name), PROCESS_KEY, 0)
     }
 
+    #[inline(never)]
     pub(super) fn schedule(&mut self, at: SimTime, event: Event) -> Handle {
-        self.schedule_in_place(at, event)
-    }
-
-    /// The same for what most events are: it is written into its slot, not copied there.
-    #[inline(always)]
-    pub(super) fn schedule_in_place(&mut self, at: SimTime, event: Event) -> Handle {
         if at == self.now && !self.granted.is_empty() {
             self.postpone_grants();
         }
         let handle = self.list.schedule(at, self.event, event);
         if EVENTS_PENDING_MAX < self.list.peak() {
-            self.limit_hit.get_or_insert("EVENTS_PENDING_MAX");
+            self.hit_limit("EVENTS_PENDING_MAX");
         }
         handle
+    }
+
+    /// The same for what most events are: it is made in its slot, not copied there.
+    #[inline(always)]
+    pub(super) fn schedule_in_place(&mut self, at: SimTime, event: impl Fn() -> Event) -> Handle {
+        if at == self.now || !self.list.has_room() {
+            std::hint::cold_path();
+            return self.schedule(at, event());
+        }
+        self.list.fill_room(at, self.event, event())
+    }
+
+    #[inline(never)]
+    pub(super) fn arm(&mut self, at: SimTime, tag: Tag, process: ProcessId) -> Handle {
+        self.schedule_in_place(at, || Event::timer(process, tag))
+    }
+
+    /// The run ends behind this event.
+    #[cold]
+    pub(super) fn hit_limit(&mut self, name: &'static str) {
+        self.limit_hit.get_or_insert(name);
     }
 
     /// What the kernel does between two events is none itself: all that it lets through has this
@@ -380,9 +344,9 @@ impl Core {
     /// Begins an event: counts it.
     #[inline]
     pub(super) fn begin(&mut self) {
-        self.event.0 += 1;
+        self.event.0 = self.event.0.wrapping_add(1); // the limit comes first
         if self.events_max < self.event.0 {
-            self.limit_hit.get_or_insert("EVENTS_PER_RUN_MAX");
+            self.hit_limit("EVENTS_PER_RUN_MAX");
         }
     }
 
@@ -439,6 +403,7 @@ impl Core {
         let who = u64::from(by.0) << 16 | u64::from(note.kind);
         self.history_digest =
             self.history_digest.with_words([self.now.as_nanos(), who, a, b, c, d, e]);
+        let note = Note { kind: note.kind, fields: [a, b, c, d, e] }; // not copied as a whole
         self.notes.push(Stamped { at: self.now, by, event: self.event, note });
     }
 
@@ -481,7 +446,7 @@ impl Core {
     pub(super) fn park(&mut self, process: ProcessId, parked: Parked) {
         let queue = &mut self.processes[process.index()].parked;
         if PARKED_MAX <= queue.len() {
-            self.limit_hit.get_or_insert("PARKED_MAX");
+            self.hit_limit("PARKED_MAX");
             return;
         }
         queue.push_back(parked);
@@ -514,17 +479,20 @@ impl Core {
         resources.get(resource.index()).map_or("resource", |state| state.name)
     }
 
+    #[inline]
     pub(super) fn release(&mut self, process: ProcessId, resource: ResourceId, shared: bool) {
         let Some(state) = self.processes[process.index()].resources.get_mut(resource.index())
         else {
             return;
         };
         state.release(shared);
-        self.let_pass(process, resource);
+        if state.waiting() != 0 {
+            self.let_pass(process, resource);
+        }
     }
 
     /// Grants a resource to those at the head of its queue who may have it now.
-    #[inline]
+    #[inline(never)]
     pub(super) fn let_pass(&mut self, process: ProcessId, resource: ResourceId) {
         while let Some(grant) = self.processes[process.index()].resources[resource.index()].pass() {
             self.deliver_grant(process, resource, grant);

@@ -6,20 +6,18 @@
 //! Modelled on: system calls.
 
 mod agent;
-
-use std::sync::Arc;
+mod timers;
 
 use super::core::{Core, Listener};
 use super::dice::{Purpose, Words};
-use super::event::{Event, Watch};
+use super::event::Event;
 use super::held::Effect;
 use super::id::{EventId, FlowId, HostId, ProcessId, ResourceId};
 use super::limits::ACCEPT_BACKLOG_MAX;
 use super::log::Log;
 use super::note::Note;
-use super::process::{Conn, Gate, Interface, Mark, Port, Resource, Slot, Tag, Timer};
+use super::process::{Conn, Gate, Interface, Mark, Port, Resource, Slot, Tag};
 use super::resource::ResourceState;
-use super::rest::Pings;
 use super::tcp::address::Claim;
 use super::tcp::ipvs::VirtualServer;
 use super::tcp::name::Lifetime;
@@ -33,18 +31,18 @@ pub struct Ctx<'a> {
     me: ProcessId,
     /// The batch behind the step's last work, and when that is done.
     held: Option<(u32, SimTime)>,
-    /// How many effects the process still has before it dies of a crash point.
+    /// How many effects the process still has; `u32::MAX`: nobody counts.
     fuse: u32,
-    /// It dies of a power loss.
-    power: bool,
-    /// It has ended during this step.
+    /// Of the crash point that it has passed, if any: whether it is a power loss.
+    power: Option<bool>,
+    /// It has ended during this step, and its fuse with it.
     dead: bool,
 }
 
 impl<'a> Ctx<'a> {
     #[inline]
     pub(super) fn new(core: &'a mut Core, me: ProcessId) -> Ctx<'a> {
-        Ctx { core, me, held: None, fuse: u32::MAX, power: false, dead: false }
+        Ctx { core, me, held: None, fuse: u32::MAX, power: None, dead: false }
     }
 
     /// Ends the step: the process dies here if a crash point was hit.
@@ -57,25 +55,32 @@ impl<'a> Ctx<'a> {
 
     #[cold]
     fn crash(&mut self) {
-        let crash = Crash { effects: 0, power: self.power };
+        let Some(power) = self.power else { return };
+        let crash = Crash { effects: 0, power };
         match self.held {
             Some((batch, _)) if !self.dead => self.core.held.push(batch, Effect::Crash(crash)),
             Some(_) | None => self.core.crash(self.me, crash),
         }
     }
 
+    /// The process has ended during this step: nothing more happens.
+    const fn ends(&mut self) {
+        (self.fuse, self.dead) = (0, true);
+    }
+
     /// Whether an effect happens at once, and nobody counts it.
     #[inline(always)]
     const fn is_plain(&self) -> bool {
-        self.fuse == u32::MAX && !self.dead && self.held.is_none()
+        self.fuse == u32::MAX && self.held.is_none()
     }
 
-    #[inline]
+    #[inline(always)]
     fn spend(&mut self) -> bool {
         if self.fuse == u32::MAX {
-            return !self.dead;
+            return true;
         }
-        let left = self.fuse != 0 && !self.dead;
+        std::hint::cold_path();
+        let left = self.fuse != 0;
         self.fuse = self.fuse.saturating_sub(1);
         left
     }
@@ -97,10 +102,32 @@ impl<'a> Ctx<'a> {
         match self.held {
             Some((batch, _)) => self.core.held.push(batch, effect),
             None => {
-                self.dead = matches!(effect, Effect::Exit(_));
+                if matches!(effect, Effect::Exit(_)) {
+                    self.ends();
+                }
                 let crash = self.core.apply(self.me, effect);
                 self.light(crash);
             }
+        }
+    }
+
+    /// The same for an effect that owns what it carries.
+    #[inline]
+    fn ask_deed(
+        &mut self,
+        deed: impl FnOnce(&mut Core, ProcessId) -> Option<Crash> + Clone + Send + 'static,
+    ) {
+        let Some((batch, _)) = self.held else { return self.do_now(deed) };
+        if self.spend() {
+            self.core.held.push_deed(batch, Box::new(deed));
+        }
+    }
+
+    #[inline]
+    fn do_now(&mut self, deed: impl FnOnce(&mut Core, ProcessId) -> Option<Crash>) {
+        if self.spend() {
+            let crash = deed(self.core, self.me);
+            self.light(crash);
         }
     }
 
@@ -110,24 +137,13 @@ impl<'a> Ctx<'a> {
         if let Some(Crash { effects, power }) = crash
             && self.fuse == u32::MAX
         {
-            (self.fuse, self.power) = (effects, power);
+            (self.fuse, self.power) = (effects, Some(power));
         }
     }
 
     #[inline]
     fn host(&self) -> HostId {
         self.core.processes[self.me.index()].host
-    }
-
-    /// A span of the host's clock in the engine's time.
-    #[inline]
-    fn to_sim(&self, span: SimDuration) -> SimDuration {
-        if self.core.has_drift {
-            std::hint::cold_path();
-            self.core.hosts[self.host().index()].clock.to_sim(span)
-        } else {
-            span
-        }
     }
 
     /// The clocks of the host.
@@ -184,7 +200,10 @@ impl<'a> Ctx<'a> {
     /// Sets up the virtual server of this host's kernel: whoever connects to this process at that
     /// port, or to an address that it has, is led to one of the servers.
     pub fn balance(&mut self, new: VirtualServer) {
-        self.ask(Effect::Balance(new));
+        self.ask_deed(|core, me| {
+            core.balance(me, new);
+            None
+        });
     }
 
     /// Changes a record of DNS: whoever connects to that reserved process reaches `to`, as soon as
@@ -209,7 +228,7 @@ impl<'a> Ctx<'a> {
     }
 
     /// Sends. A dead connection shows as an event, or has shown.
-    #[inline]
+    #[inline(always)]
     pub fn send<I: Interface>(&mut self, conn: Conn, message: I::Message) {
         self.send_message::<I>(conn, message, None);
     }
@@ -221,17 +240,17 @@ impl<'a> Ctx<'a> {
 
     #[inline(always)]
     fn send_message<I: Interface>(&mut self, conn: Conn, message: I::Message, gate: Option<Gate>) {
-        let spoken = self.core.interface_of(conn);
+        let (spoken, bytes) = (self.core.interface_of(conn), I::bytes(&message));
         let message = self.core.slabs.put::<I>(spoken, message);
         if gate.is_none() && self.is_plain() {
-            return self.core.send(conn, message, EventId(0));
+            return self.core.send(conn, message, bytes, EventId(0));
         }
-        self.send_slot(conn, message, gate);
+        self.send_slot(conn, message, bytes, gate);
     }
 
     #[inline(never)] // once, not for each interface
-    fn send_slot(&mut self, conn: Conn, message: Slot, gate: Option<Gate>) {
-        self.ask(Effect::Send { conn, message, gate });
+    fn send_slot(&mut self, conn: Conn, message: Slot, bytes: u32, gate: Option<Gate>) {
+        self.ask(Effect::Send { conn, message, bytes, gate });
     }
 
     /// Whether the socket buffer is full: a thread that sends blocks until `Drained`.
@@ -240,12 +259,13 @@ impl<'a> Ctx<'a> {
     }
 
     /// Takes a message that arrived; once.
-    #[inline]
+    #[inline(always)]
     pub fn take<I: Interface>(&mut self, slot: Slot) -> I::Message {
         self.core.slabs.take::<I>(slot)
     }
 
     /// Whether a message is one of this interface, for processes that know several.
+    #[inline]
     pub fn is<I: Interface>(&self, slot: Slot) -> bool {
         self.core.slabs.is::<I>(slot)
     }
@@ -271,122 +291,31 @@ impl<'a> Ctx<'a> {
         self.ask(Effect::Close { conn, abort: true });
     }
 
-    /// Arms a timer: a span of the host's own clock.
-    #[inline(never)]
-    pub fn arm(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        if !self.spend() {
-            return Timer::NONE;
-        }
-        let span = self.to_sim(span);
-        Timer(self.core.schedule_in_place(self.work_done() + span, Event::timer(self.me, tag)))
-    }
-
-    /// Arms the timer of a round that this process repeats, with others or alone, and that left
-    /// everything as it had found it. It is not carried out while nothing happens to those who take
-    /// part. Who cancels it ends the rounds, and what only watches them (`arm_watch`) may wait for
-    /// ever.
-    pub fn arm_round(&mut self, span: SimDuration, tag: Tag, with: &[ProcessId]) -> Timer {
-        assert!(self.held.is_none(), "a round ends when its timer is armed, not behind work");
-        if !self.spend() {
-            return Timer::NONE;
-        }
-        let due = self.core.now + self.to_sim(span);
-        Timer(self.core.arm_round((self.me, tag), with, due))
-    }
-
-    /// Arms a timer that disturbs nothing at rest: no round of anybody will go otherwise because of
-    /// what the process does then. What it finds out is told by a timer of its own.
-    pub fn arm_quietly(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        self.arm_beside(span, tag, Watch::Nothing)
-    }
-
-    /// Arms a timer that only looks whether the rounds of this process go on. While they rest there
-    /// is nothing to see, and it waits. Each round must put it off: then it is where it would have
-    /// been, however long they rested.
-    pub fn arm_watch(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        self.arm_beside(span, tag, Watch::Rounds)
-    }
-
-    /// Arms a timer that only looks whether somebody's pings go on, and waits while pings rest.
-    pub fn arm_watch_of_pings(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        self.arm_beside(span, tag, Watch::Pings)
-    }
-
-    /// Arms the timer of pings that this process sends, and that do no more than keep connections
-    /// and sessions alive. They are not carried out while nobody hears anything else.
-    pub fn arm_pings(&mut self, span: SimDuration, tag: Tag, pings: Pings<'_>) -> Timer {
-        if !self.spend() {
-            return Timer::NONE;
-        }
-        let due = self.work_done() + self.to_sim(span);
-        Timer(self.core.arm_pings((self.me, tag), pings, due))
-    }
-
-    /// Whether pings were left out before those whose timer went off: nobody was silent meanwhile.
-    pub fn pings_rested(&mut self, tag: Tag) -> bool {
-        self.core.pinging.were_skipped(self.me, tag)
-    }
-
-    /// Asks for pings of this process, if they rest: their timer goes off at once, and what would
-    /// have happened until then has happened. `false`: it has.
-    pub fn want_pings(&mut self, tag: Tag) -> bool {
-        assert!(self.held.is_none(), "pings are asked for before any work");
-        self.core.want_pings(self.me, tag)
-    }
-
-    fn arm_beside(&mut self, span: SimDuration, tag: Tag, watch: Watch) -> Timer {
-        if !self.spend() {
-            return Timer::NONE;
-        }
-        let span = self.to_sim(span);
-        let Tag { kind, arg } = tag;
-        let event = Event::Quiet { process: self.me, watch, kind, arg };
-        Timer(self.core.schedule(self.work_done() + span, event))
-    }
-
-    /// Disarms a timer. `false`: it had gone off or was never armed.
-    #[inline(never)]
-    pub fn cancel(&mut self, timer: Timer) -> bool {
-        self.core.list.cancel(timer.0).is_some()
-            || timer != Timer::NONE && self.core.parks(self.me) && self.cancel_parked(timer)
-    }
-
-    /// Due while the process was stopped: it waits among the parked inputs.
-    #[cold]
-    fn cancel_parked(&mut self, timer: Timer) -> bool {
-        let parked = &mut self.core.processes[self.me.index()].parked;
-        let at = parked.iter().position(|waiting| waiting.handle == timer.0);
-        let removed = at.is_some_and(|at| parked.remove(at).is_some());
-        self.core.refresh_waits(self.me);
-        removed
-    }
-
-    fn change_volume(&mut self, change: impl Fn(&mut Volume) + Clone + Send + 'static) {
-        if self.held.is_some() {
-            return self.ask(Effect::Volume(Box::new(change)));
-        }
-        if self.spend() {
-            change(self.core.volume(self.me));
-            let crash = self.core.pass_disk_write(self.me);
-            self.light(crash);
-        }
+    #[inline]
+    fn change_volume(&mut self, change: impl FnOnce(&mut Volume) + Clone + Send + 'static) {
+        self.ask_deed(|core, me| core.change_volume(me, change));
     }
 
     /// Writes behind a file's end; buffered until synced.
     pub fn append<R: Record>(&mut self, file: FileName, record: R) {
-        self.change_volume(move |volume| volume.append(file, record.clone()));
+        self.change_volume(move |volume| volume.append(file, record));
     }
 
     /// Writes several records by one call: a process that dies has written all of them or none.
-    pub fn append_all<R: Record>(&mut self, file: FileName, records: Arc<[R]>) {
-        self.change_volume(move |volume| {
+    pub fn append_all<R: Record>(&mut self, file: FileName, records: &[R]) {
+        let append = move |volume: &mut Volume, records: &[R]| {
             records.iter().for_each(|record| volume.append(file, record.clone()));
-        });
+        };
+        if self.held.is_some() {
+            let records = records.to_vec();
+            return self.change_volume(move |volume| append(volume, &records));
+        }
+        self.do_now(|core, me| core.change_volume(me, |volume| append(volume, records)));
     }
 
     /// Replaces a one-record file in place, unsynced.
     pub fn overwrite<R: Record>(&mut self, file: FileName, record: R) {
-        self.change_volume(move |volume| volume.overwrite_record(file, record.clone()));
+        self.change_volume(move |volume| volume.overwrite_record(file, record));
     }
 
     /// Cuts a file after its first `keep` records, unsynced.
@@ -412,7 +341,10 @@ impl<'a> Ctx<'a> {
     /// Replaces a one-record file durably: temporary file, sync, rename.
     pub fn replace<R: Record>(&mut self, file: FileName, record: R, tag: Tag) {
         let bytes = u64::from(record.bytes());
-        self.ask(Effect::Replace { file, data: single(record), bytes, tag });
+        self.ask_deed(move |core, me| {
+            core.start_replace(me, file, (single(record), bytes), tag);
+            core.pass_disk_write(me)
+        });
     }
 
     /// Reads so many bytes off the device.
@@ -532,7 +464,7 @@ impl<'a> Ctx<'a> {
             return;
         }
         let batch = self.core.held.open(self.me);
-        self.core.schedule_in_place(done, Event::Worked { batch });
+        self.core.schedule_in_place(done, || Event::Worked { batch });
         self.held = Some((batch, done));
     }
 
@@ -552,7 +484,7 @@ impl<'a> Ctx<'a> {
     pub fn exit(&mut self, reason: &'static str) {
         if self.core.pinging.rest_of(self.me) {
             self.exit_after(SimDuration::ZERO, reason); // behind the pings that it still sent
-            self.dead = true;
+            self.ends();
         } else {
             self.ask(Effect::Exit(reason));
         }
@@ -572,10 +504,16 @@ impl<'a> Ctx<'a> {
     }
 
     /// Records `name` as a violation of `model/<name>` unless it holds.
+    #[inline]
     pub fn invariant(&mut self, name: &'static str, holds: bool) {
         if !holds {
-            self.ask(Effect::Invariant(name));
+            self.breaks(name);
         }
+    }
+
+    #[cold]
+    fn breaks(&mut self, name: &'static str) {
+        self.ask(Effect::Invariant(name));
     }
 
     /// Remembers that the condition others wait for came true now.

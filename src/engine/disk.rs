@@ -14,6 +14,7 @@ use super::host::Pace;
 use super::id::{HostId, ProcessId};
 use super::process::{DiskOutcome, Tag};
 use super::time::{SimDuration, SimTime};
+use super::trigger::Crash;
 use super::volume::{AnyFile, Clock, Coverage, FileName, Volume};
 
 /// How fast a device is.
@@ -149,42 +150,41 @@ impl Core {
     }
 
     /// Whether it is no more than a look at the file system.
+    #[inline]
     pub(super) fn only_looks(&self, slot: u32) -> bool {
         let operation = self.operations[slot as usize].as_ref();
         operation.is_some_and(|operation| matches!(operation.kind, OperationKind::Space))
     }
 
     /// Whose operation it is; `None`: its process died.
+    #[inline]
     pub(super) fn operator(&self, slot: u32) -> Option<ProcessId> {
         self.operations[slot as usize].as_ref().map(|operation| operation.process)
     }
 
+    #[inline(always)] // the operation is made in its place
     fn start(&mut self, operation: Operation) {
-        let device = operation.device as usize;
-        let slot = match self.operations_free.pop() {
-            Some(slot) => {
-                self.operations[slot as usize] = Some(operation);
-                slot
-            }
-            None => {
-                self.operations.push(Some(operation));
-                u32::try_from(self.operations.len() - 1).expect("operations are limited")
-            }
-        };
-        let looks = self.only_looks(slot);
-        if self.devices[device].stalled.is_some() && !looks {
+        let slot = self.operations_free.pop().unwrap_or_else(|| self.one_more_operation());
+        let (device, looks) =
+            (operation.device as usize, matches!(operation.kind, OperationKind::Space));
+        self.operations[slot as usize] = Some(operation);
+        if looks {
+            self.schedule(self.now, Event::Disk { operation: slot });
+        } else if self.devices[device].stalled.is_some() {
             self.devices[device].waiting.push(slot);
         } else {
             self.run_operation(slot);
         }
     }
 
+    #[cold]
+    fn one_more_operation(&mut self) -> u32 {
+        self.operations.push(None);
+        u32::try_from(self.operations.len() - 1).expect("operations are limited")
+    }
+
     fn run_operation(&mut self, slot: u32) {
         let Some(operation) = &self.operations[slot as usize] else { return };
-        if matches!(operation.kind, OperationKind::Space) {
-            self.schedule(self.now, Event::Disk { operation: slot });
-            return;
-        }
         let device = &mut self.devices[operation.device as usize];
         let bytes_s = device.options.bytes_s;
         let mut span = SimDuration::ZERO;
@@ -201,14 +201,16 @@ impl Core {
         self.end_operation_at(at, slot);
     }
 
+    #[inline(always)]
     fn end_operation_at(&mut self, at: SimTime, slot: u32) {
-        let handle = self.schedule(at, Event::Disk { operation: slot });
+        let handle = self.schedule_in_place(at, || Event::Disk { operation: slot });
         if let Some(operation) = &mut self.operations[slot as usize] {
             operation.due = Some((at, handle));
         }
     }
 
     /// An operation ends. `None`: its process died meanwhile.
+    #[inline]
     pub(super) fn on_disk(&mut self, slot: u32) -> Option<(ProcessId, Tag, DiskOutcome)> {
         self.operations_free.push(slot);
         let operation = self.operations[slot as usize].take()?;
@@ -242,7 +244,20 @@ impl Core {
         }
     }
 
+    /// What is no disk operation of its own: append, overwrite, truncate, rename. Returns what
+    /// kills the process for it.
+    #[inline]
+    pub(super) fn change_volume(
+        &mut self,
+        process: ProcessId,
+        change: impl FnOnce(&mut Volume),
+    ) -> Option<Crash> {
+        change(self.volume(process));
+        self.pass_disk_write(process)
+    }
+
     /// The volume of a process, before it changes.
+    #[inline]
     pub(super) fn volume(&mut self, process: ProcessId) -> &mut Volume {
         let state = &mut self.processes[process.index()];
         let stalled = self.devices[state.device as usize].stalled;

@@ -14,6 +14,9 @@ use super::process::{ConnEvent, Input, Tag};
 use super::time::SimTime;
 use super::world::World;
 
+/// So many notes fit into the first cache beside what their readers keep.
+const NOTES_AT_ONCE: usize = 256;
+
 impl World {
     /// Runs all events due up to and including `until`; the present becomes `until`.
     pub fn advance(&mut self, until: SimTime) {
@@ -29,17 +32,24 @@ impl World {
 
     /// Runs the next event, if it is due by then.
     pub fn step_by(&mut self, until: SimTime) -> bool {
-        self.run_by(until, true)
+        self.run_by(until, 0)
     }
 
     /// Runs events that are due by then, up to one that makes news or meets a limit. `false`: none
     /// did.
     pub fn step_to_news(&mut self, until: SimTime) -> bool {
-        self.run_by(until, false)
+        self.run_by(until, 1)
     }
 
+    /// The same for who does not act on notes: they are news only once they are many. Whoever reads
+    /// them then finds his code in the caches.
+    pub fn step_past_notes(&mut self, until: SimTime) -> bool {
+        self.run_by(until, NOTES_AT_ONCE)
+    }
+
+    /// Stops once so many notes wait; 0: after one event.
     #[inline(never)]
-    fn run_by(&mut self, until: SimTime, only_one: bool) -> bool {
+    fn run_by(&mut self, until: SimTime, notes_max: usize) -> bool {
         loop {
             self.core.settle(until);
             let Some(Due { handle, at, cause, event }) = self.core.list.pop_by(until) else {
@@ -61,11 +71,16 @@ impl World {
                 }
             } else if let Event::Timer { process, kind, arg } = *event {
                 self.enter(process, Input::Timer(Tag { kind, arg }), (handle, &bound));
+            } else if let Event::Worked { batch } = *event {
+                self.on_worked(batch, cause);
             } else {
                 let event = *event;
                 self.dispatch(&event, handle, cause);
             }
-            if only_one || self.has_news() || self.limit_hit().is_some() {
+            if notes_max <= self.core.notes.len()
+                || self.has_more_than_notes()
+                || self.limit_hit().is_some()
+            {
                 return true;
             }
         }
@@ -98,12 +113,7 @@ impl World {
                 let input = Input::Granted(Tag { kind, arg });
                 self.enter(process, input, (handle, &bound));
             }
-            Event::Disk { operation } => {
-                if let Some((process, tag, outcome)) = self.core.on_disk(operation) {
-                    let input = Input::Disk(tag, outcome);
-                    self.enter(process, input, (handle, &bound));
-                }
-            }
+            Event::Disk { operation } => self.on_disk(operation, handle, cause),
             Event::Worked { batch } => self.on_worked(batch, cause),
             Event::Unpark { process } => {
                 let state = &mut self.core.processes[process.index()];
@@ -144,6 +154,15 @@ impl World {
         }
     }
 
+    #[inline(never)]
+    fn on_disk(&mut self, operation: u32, handle: Handle, cause: EventId) {
+        if let Some((process, tag, outcome)) = self.core.on_disk(operation) {
+            let bound = Bound { cause, ..Bound::default() };
+            self.enter(process, Input::Disk(tag, outcome), (handle, &bound));
+        }
+    }
+
+    #[inline(never)]
     fn on_worked(&mut self, batch: u32, cause: EventId) {
         let Some(process) = self.core.held.owner(batch) else {
             return self.core.release_held(batch);
@@ -156,6 +175,7 @@ impl World {
         self.apply_worked((process, batch), bound);
     }
 
+    #[inline(always)]
     fn apply_worked(&mut self, (process, batch): (ProcessId, u32), bound: Bound) {
         self.core.begin();
         self.core.bind(process, &bound, What::Worked);

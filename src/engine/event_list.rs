@@ -8,6 +8,7 @@
 #![expect(clippy::cast_possible_truncation, reason = "levels and lists are few; digits are masked")]
 
 use std::cmp::Reverse;
+use std::hint::select_unpredictable;
 
 use super::id::EventId;
 use super::stacks::{Stack, Stacks};
@@ -25,6 +26,8 @@ const BOTTOM_LEVEL_MAX: usize = 4;
 const SPARSE: usize = 32;
 /// A bottom in which a new event had to pass so many goes back to the wheel.
 const PASSED_MAX: usize = 64;
+/// A bottom of fewer is gone through whole for a new event.
+const SHORT: usize = 6;
 /// So few are sorted by comparing them.
 const FEW: usize = 8;
 
@@ -63,6 +66,13 @@ struct Entry {
 }
 
 impl Entry {
+    #[inline(always)]
+    fn next(time: u64, slot: u32, sequence: &mut u32) -> Entry {
+        let order = u64::from(*sequence) << 32 | u64::from(slot);
+        *sequence += 1;
+        Entry { time, order }
+    }
+
     #[inline]
     const fn slot(self) -> usize {
         self.order as u32 as usize
@@ -78,7 +88,7 @@ struct Node<E> {
     place: Place,
 }
 
-/// Where the entry of an event lies; of a free slot `index` is the next free one.
+/// Where the entry of an event lies; of a free slot `bucket` is the next free one.
 #[derive(Clone, Copy)]
 struct Place {
     /// [`BOTTOM`], [`ASIDE`] and [`FRESH`]: in no bucket.
@@ -89,6 +99,8 @@ struct Place {
 const BOTTOM: u32 = u32::MAX;
 const ASIDE: u32 = u32::MAX - 1;
 const FRESH: u32 = u32::MAX - 2;
+/// From this one on, a bucket may hold events that were put off beyond its span.
+const FAR_BUCKETS: u32 = ((BOTTOM_LEVEL_MAX + 1) * DIGITS) as u32;
 const IN_BOTTOM: Place = Place { bucket: BOTTOM, index: 0 };
 const NO_SLOT: u32 = u32::MAX;
 
@@ -148,40 +160,76 @@ impl<E: Copy> EventList<E> {
     }
 
     /// Adds an event; `at` must not lie before the last one that left.
-    #[inline(always)] // the event is written in its place, not copied there
+    #[inline(always)]
     pub fn schedule(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
-        let time = at.as_nanos();
-        assert!(self.now <= time, "scheduled into the past");
-        let sequence = self.sequence_next;
-        self.sequence_next += 1;
-        let cause = cause.0 as u32; // EVENTS_PER_RUN_MAX fits
-        if self.free == NO_SLOT {
-            self.grow(event);
+        if !self.has_room() {
+            self.make_room(event);
         }
-        let slot = self.free;
+        self.fill_room(at, cause, event)
+    }
+
+    /// Whether a slot is free.
+    #[inline(always)]
+    pub(super) const fn has_room(&self) -> bool {
+        (self.free as usize) < self.nodes.len()
+    }
+
+    /// [`EventList::schedule`] for who has asked whether there is room.
+    #[inline(always)] // the event is written in its place, not copied there
+    pub(super) fn fill_room(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
+        let (time, slot) = (at.as_nanos(), self.free);
+        assert!(self.now <= time, "scheduled into the past");
         let node = &mut self.nodes[slot as usize];
-        self.free = node.place.index;
-        (node.event, node.cause, node.place) = (event, cause, IN_BOTTOM);
+        self.free = node.place.bucket;
+        (node.event, node.cause) = (event, cause.0 as u32); // EVENTS_PER_RUN_MAX fits
         let generation = node.generation;
-        self.put(Entry { time, order: u64::from(sequence) << 32 | u64::from(slot) });
+        self.put(time, slot);
         Handle { slot, generation }
     }
 
-    /// Takes an event out. `None`: it fired or was cancelled before.
+    /// Takes an event out. `false`: it fired or was cancelled before.
     #[inline(always)]
-    pub fn cancel(&mut self, handle: Handle) -> Option<E> {
-        let slot = handle.slot as usize;
-        let node = self.nodes.get(slot)?;
-        if node.generation != handle.generation {
+    pub fn cancel(&mut self, handle: Handle) -> bool {
+        let Some(place) = self.place_of(handle) else { return false };
+        self.vacate(handle.slot as usize);
+        self.unlink(handle.slot as usize, place);
+        true
+    }
+
+    /// Cancels an event that is far off and schedules one that is due no sooner, in its place: the
+    /// hand deals that on when it gets there. `None`: it is not so, and nothing was done.
+    #[inline(always)]
+    pub(super) fn put_off(
+        &mut self,
+        old: Handle,
+        at: SimTime,
+        cause: EventId,
+        event: impl Fn() -> E,
+    ) -> Option<Handle> {
+        let Place { bucket, index } = self.place_of(old)?;
+        let entry = match bucket {
+            FRESH => &mut self.fresh[index as usize],
+            FAR_BUCKETS..FRESH => self.entries.at_mut(index),
+            _ => return None,
+        };
+        if at.as_nanos() < entry.time {
             return None;
         }
-        self.unlink(slot);
-        Some(self.vacate(slot).event)
+        *entry = Entry::next(at.as_nanos(), old.slot, &mut self.sequence_next);
+        let node = &mut self.nodes[old.slot as usize];
+        (node.event, node.cause) = (event(), cause.0 as u32);
+        node.generation = node.generation.wrapping_add(1);
+        Some(Handle { generation: node.generation, ..old })
     }
 
     #[inline(always)]
-    fn unlink(&mut self, slot: usize) {
-        let Place { bucket, index } = self.nodes[slot].place;
+    fn place_of(&self, handle: Handle) -> Option<Place> {
+        let node = self.nodes.get(handle.slot as usize)?;
+        (node.generation == handle.generation).then_some(node.place)
+    }
+
+    #[inline(always)]
+    fn unlink(&mut self, slot: usize, Place { bucket, index }: Place) {
         match bucket {
             FRESH => {
                 let last = *self.fresh.last().expect("it lies there");
@@ -213,7 +261,7 @@ impl<E: Copy> EventList<E> {
 
     /// Takes an event out of the order; it may be cancelled, or moved back to a time.
     pub fn set_aside(&mut self, handle: Handle) {
-        self.unlink(handle.slot as usize);
+        self.unlink(handle.slot as usize, self.nodes[handle.slot as usize].place);
         self.nodes[handle.slot as usize].place.bucket = ASIDE;
         self.aside.push(Entry { time: 0, order: handle.slot.into() });
     }
@@ -221,17 +269,10 @@ impl<E: Copy> EventList<E> {
     /// Moves an event to another time, even to one before the last event that left: for what is
     /// made up for. Nothing happens if it was cancelled.
     pub fn move_to(&mut self, handle: Handle, at: SimTime) {
-        let node = self.nodes.get(handle.slot as usize);
-        if node.is_none_or(|node| node.generation != handle.generation) {
-            return;
-        }
-        self.unlink(handle.slot as usize);
-        let (time, sequence) = (at.as_nanos(), self.sequence_next);
-        self.sequence_next += 1;
-        self.now = self.now.min(time);
-        let entry = Entry { time, order: u64::from(sequence) << 32 | u64::from(handle.slot) };
-        self.nodes[handle.slot as usize].place = IN_BOTTOM;
-        self.put(entry);
+        let Some(place) = self.place_of(handle) else { return };
+        self.unlink(handle.slot as usize, place);
+        self.now = self.now.min(at.as_nanos());
+        self.put(at.as_nanos(), handle.slot);
     }
 
     /// When the next event is due.
@@ -283,7 +324,7 @@ impl<E: Copy> EventList<E> {
             let mut bucket = self.empty(at);
             while let Some(entry) = self.entries.pop(&mut bucket) {
                 if keep(&self.nodes[entry.slot()].event) {
-                    self.put_in_bucket(entry); // the same
+                    self.put_in_bucket(entry); // the same, unless it was put off
                 } else {
                     dropped(self.vacate(entry.slot()).event);
                 }
@@ -303,27 +344,27 @@ impl<E: Copy> EventList<E> {
         (self.bottom, self.aside) = (bottom, aside);
     }
 
-    /// One more slot, which is free.
-    #[inline(always)]
-    fn grow(&mut self, event: E) {
-        std::hint::cold_path();
+    #[cold]
+    fn make_room(&mut self, filler: E) {
         self.free = self.nodes.len() as u32;
-        let place = Place { bucket: BOTTOM, index: NO_SLOT };
-        self.nodes.push(Node { event, cause: 0, generation: 0, place });
+        let place = Place { bucket: NO_SLOT, index: 0 };
+        self.nodes.push(Node { event: filler, cause: 0, generation: 0, place });
     }
 
     #[inline]
     fn vacate(&mut self, slot: usize) -> &Node<E> {
         let node = &mut self.nodes[slot];
         node.generation = node.generation.wrapping_add(1);
-        node.place.index = std::mem::replace(&mut self.free, slot as u32);
+        node.place.bucket = std::mem::replace(&mut self.free, slot as u32);
         node
     }
 
-    /// Gives a place to an event whose node says that it lies in the bottom.
+    /// Gives the event of a slot its place in the order.
     #[inline(always)]
-    fn put(&mut self, entry: Entry) {
-        if entry.time < self.bottom_end {
+    fn put(&mut self, time: u64, slot: u32) {
+        let entry = Entry::next(time, slot, &mut self.sequence_next);
+        if time < self.bottom_end {
+            self.nodes[entry.slot()].place = IN_BOTTOM;
             self.put_in_bottom(entry);
         } else {
             self.nodes[entry.slot()].place =
@@ -354,14 +395,14 @@ impl<E: Copy> EventList<E> {
     }
 
     /// The top of the bucket fills the gap.
-    #[inline(always)]
+    #[inline(never)]
     fn take_from_bucket(&mut self, bucket: usize, index: u32) {
         let top = self.entries.pop(&mut self.buckets[bucket]).expect("it lies there");
         if self.buckets[bucket].len == 0 {
             self.empty(bucket);
         }
         self.nodes[top.slot()].place.index = index;
-        self.entries.replace(index, top);
+        *self.entries.at_mut(index) = top;
     }
 
     /// Takes all of a bucket.
@@ -373,6 +414,15 @@ impl<E: Copy> EventList<E> {
     /// Behind all that is due no later: few as a rule, since most of what comes in is due soon.
     #[inline(always)]
     fn put_in_bottom(&mut self, entry: Entry) {
+        if self.bottom.len() < SHORT {
+            // Where it belongs is a draw: no branch depends on that.
+            let last = self.bottom.iter_mut().fold(entry, |moving, place| {
+                let (other, is_before) = (*place, place.time <= entry.time);
+                *place = select_unpredictable(is_before, moving, other);
+                select_unpredictable(is_before, other, moving)
+            });
+            return self.bottom.push(last);
+        }
         self.bottom.push(entry);
         if PASSED_MAX < sink(&mut self.bottom, entry, |other| other.time <= entry.time) {
             self.spill_bottom();
@@ -400,7 +450,9 @@ impl<E: Copy> EventList<E> {
     #[inline(never)]
     fn fill_bottom(&mut self) {
         self.deal_out_fresh();
-        while let Some(level) = self.occupied.iter().position(|digits| *digits != 0) {
+        while self.bottom.is_empty()
+            && let Some(level) = self.occupied.iter().position(|digits| *digits != 0)
+        {
             let digit = self.occupied[level].trailing_zeros() as usize;
             let shift = DIGIT_BITS * level as u32;
             let above = shift + DIGIT_BITS;
@@ -411,7 +463,12 @@ impl<E: Copy> EventList<E> {
             let is_sparse = level == BOTTOM_LEVEL_MAX + 1 && len <= SPARSE;
             if level == 0 || level <= BOTTOM_LEVEL_MAX && len <= BOTTOM_MAX || is_sparse {
                 self.bottom_end = self.hand.saturating_add(1_u64 << shift);
-                return self.sort_into_bottom(bucket, shift);
+                if is_sparse {
+                    self.sift_into_bottom(bucket, shift);
+                } else {
+                    self.sort_into_bottom(bucket, shift);
+                }
+                continue;
             }
             self.bottom_end = self.hand;
             while let Some(places) = self.entries.top(bucket) {
@@ -421,6 +478,23 @@ impl<E: Copy> EventList<E> {
                 self.entries.drop_top(&mut bucket);
             }
         }
+    }
+
+    /// Of a few, some of which may have been put off.
+    fn sift_into_bottom(&mut self, mut bucket: Stack, bits: u32) {
+        while let Some(entry) = self.entries.pop(&mut bucket) {
+            if (entry.time ^ self.hand) >> bits == 0 {
+                self.nodes[entry.slot()].place = IN_BOTTOM;
+                self.bottom.push(entry);
+            } else {
+                self.put_in_bucket(entry);
+            }
+        }
+        self.sort_bottom();
+    }
+
+    fn sort_bottom(&mut self) {
+        self.bottom.sort_unstable_by_key(|entry| Reverse(*entry));
     }
 
     /// Of a bucket whose times differ in so many bits. `fresh` is empty, and lends its room.
@@ -436,7 +510,7 @@ impl<E: Copy> EventList<E> {
             sort_by_counting(&self.fresh, bits, &mut self.bottom);
             self.fresh.clear();
         } else {
-            self.bottom.sort_unstable_by_key(|entry| Reverse(*entry));
+            self.sort_bottom();
         }
     }
 }
@@ -444,15 +518,14 @@ impl<E: Copy> EventList<E> {
 /// Moves the last of a line past those that leave before it; how many they were.
 #[inline(always)]
 fn sink(line: &mut [Entry], last: Entry, is_before: impl Fn(Entry) -> bool) -> usize {
-    let Some((mut hole, others)) = line.split_last_mut() else { return 0 };
-    let mut passed = 0_usize;
-    for other in others.iter_mut().rev().take_while(|other| is_before(**other)) {
-        *hole = *other;
-        hole = other;
-        passed = passed.wrapping_add(1);
+    let (all, mut rest) = (line.len(), line);
+    while let [.., other, hole] = rest
+        && is_before(*other)
+    {
+        (*hole, *other) = (*other, last);
+        rest.split_off_last_mut();
     }
-    *hole = last;
-    passed
+    all.wrapping_sub(rest.len())
 }
 
 /// The latest first. Comparisons are branches that no processor foresees: the leading ones of the
@@ -484,94 +557,4 @@ fn sort_by_counting(entries: &[Entry], bits: u32, sorted: &mut Vec<Entry>) {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::engine::dice::{Noise, below};
-    use crate::engine::time::SimDuration;
-    use std::collections::BTreeMap;
-
-    #[test]
-    fn a_crowd_scheduled_before_an_event_that_was_already_looked_at_leaves_before_it() {
-        let mut list = EventList::new();
-        let at = |us: u64| SimTime::from_nanos(us * 1_000);
-        for us in [70_000, 70_010, 90_000] {
-            list.schedule(at(us), EventId(0), us);
-        }
-        assert_eq!(list.peek(), Some(at(70_000))); // the hand goes there
-        let crowd: Vec<u64> = (0..200).map(|n| 10 + 7 * n % 300).collect();
-        for us in &crowd {
-            list.schedule(at(*us), EventId(0), *us);
-        }
-        let mut sorted = [crowd, vec![70_000, 70_010, 90_000]].concat();
-        sorted.sort_unstable();
-        let order: Vec<_> = std::iter::from_fn(|| list.pop()).map(|due| due.event).collect();
-        assert_eq!(order, sorted);
-    }
-
-    #[test]
-    fn ties_leave_in_the_order_they_came_and_the_cancelled_not_at_all() {
-        let mut list = EventList::new();
-        let due = SimTime::START + SimDuration::from_millis(5);
-        let [_, jn2, _] = ["jn1", "jn2", "jn3"].map(|event| list.schedule(due, EventId(0), event));
-        assert_eq!(list.cancel(jn2), Some("jn2"));
-        list.schedule(due, EventId(0), "jn4"); // in the slot of jn2
-        assert_eq!(list.cancel(jn2), None);
-        let order: Vec<_> = std::iter::from_fn(|| list.pop()).map(|due| due.event).collect();
-        assert_eq!(order, ["jn1", "jn3", "jn4"]);
-    }
-
-    /// Buckets of each size, with times far apart, close together and all the same.
-    #[test]
-    fn a_bucket_of_any_size_leaves_in_order() {
-        for (count, width) in
-            (1..700).flat_map(|count| [1, 50, 1 << 24].map(|width| (count, width)))
-        {
-            let at = |n| (1 << 30) + below(Noise::keyed(count, width).at(n).first(), width);
-            let mut list = EventList::new();
-            for n in 0..count {
-                list.schedule(SimTime::from_nanos(at(n)), EventId(0), n);
-            }
-            let mut sorted: Vec<u64> = (0..count).collect();
-            sorted.sort_by_key(|n| at(*n));
-            assert!(
-                std::iter::from_fn(|| list.pop()).map(|due| due.event).eq(sorted),
-                "{count} in {width}"
-            );
-        }
-    }
-
-    /// A tree is the brute-force twin: same pushes, pops and cancels, same order.
-    #[test]
-    fn a_million_operations_as_a_sorted_tree_does_them() {
-        let noise = Noise::keyed(11, 13);
-        let mut list = EventList::new();
-        let mut twin: BTreeMap<(u64, u64), (u64, Handle)> = BTreeMap::new();
-        let mut now = 0;
-        for n in 0..200_000_u64 {
-            let [a, b] = noise.at(n).0;
-            if below(a, 100) < 30 {
-                let popped = list.pop().map(|due| (due.at.as_nanos(), due.event));
-                let expected = twin.pop_first().map(|((time, _), (event, _))| (time, event));
-                assert_eq!(popped, expected);
-                now = popped.map_or(now, |due| due.0);
-            } else if below(a, 100) < 50 && !twin.is_empty() {
-                let nth = below(b, twin.len() as u64);
-                let key = *twin.keys().nth(usize::try_from(nth).unwrap().min(50)).unwrap();
-                let (event, handle) = twin.remove(&key).unwrap();
-                assert_eq!(list.cancel(handle), Some(event));
-                assert_eq!(list.cancel(handle), None);
-            } else {
-                // Spans from nothing to hours, many of them equal.
-                let span = below(b, 1 << (4 * below(a >> 32, 11))) / 5 * 5;
-                let handle = list.schedule(SimTime::from_nanos(now + span), EventId(0), n);
-                twin.insert((now + span, n), (n, handle));
-            }
-            if n % 7 == 0 {
-                let first = twin.keys().next().map(|key| SimTime::from_nanos(key.0));
-                assert_eq!(list.peek(), first);
-            }
-        }
-        let left: Vec<_> = std::iter::from_fn(|| list.pop()).map(|due| due.event).collect();
-        assert!(left.into_iter().eq(twin.into_values().map(|(event, _)| event)));
-    }
-}
+mod tests;

@@ -4,21 +4,24 @@
 //! Never here: when work is done (that is `ctx`, from the host's cores).
 //! Modelled on: -
 
+use std::collections::VecDeque;
+
 use super::core::{Core, Listener};
 use super::id::{EventId, FlowId, ProcessId, ResourceId};
 use super::note::Note;
 use super::process::{Conn, Gate, Mark, Port, Slot, Tag};
 use super::tcp::address::Claim;
-use super::tcp::ipvs::VirtualServer;
 use super::tcp::name::Lifetime;
 use super::trigger::Crash;
-use super::volume::{AnyFile, FileName};
+use super::volume::FileName;
 
 /// An effect as data.
+#[derive(Clone, Copy)]
 pub(super) enum Effect {
     Send {
         conn: Conn,
         message: Slot,
+        bytes: u32,
         gate: Option<Gate>,
     },
     Close {
@@ -39,7 +42,6 @@ pub(super) enum Effect {
         holder: ProcessId,
         claim: Claim,
     },
-    Balance(VirtualServer),
     Acquire {
         resource: ResourceId,
         tag: Tag,
@@ -51,12 +53,6 @@ pub(super) enum Effect {
     },
     Sync {
         file: FileName,
-        tag: Tag,
-    },
-    Replace {
-        file: FileName,
-        data: Box<dyn AnyFile>,
-        bytes: u64,
         tag: Tag,
     },
     Read {
@@ -80,65 +76,24 @@ pub(super) enum Effect {
     Exit(&'static str),
     /// A crash point that the step passed before: it dies here.
     Crash(Crash),
-    Volume(Box<dyn VolumeChange>),
+    /// The next of its batch's deeds.
+    Deed,
 }
 
-/// A change of the volume that is no disk operation of its own: append, overwrite, truncate,
-/// rename.
-pub(super) trait VolumeChange: Send {
-    fn clone_box(&self) -> Box<dyn VolumeChange>;
-    fn apply(self: Box<Self>, volume: &mut super::volume::Volume);
+/// An effect that owns what it carries, such as records; it returns what kills its process.
+pub(super) trait Deed: FnOnce(&mut Core, ProcessId) -> Option<Crash> + Send {
+    fn clone_box(&self) -> Box<dyn Deed>;
 }
 
-impl<F: Fn(&mut super::volume::Volume) + Clone + Send + 'static> VolumeChange for F {
-    fn clone_box(&self) -> Box<dyn VolumeChange> {
+impl<F: FnOnce(&mut Core, ProcessId) -> Option<Crash> + Clone + Send + 'static> Deed for F {
+    fn clone_box(&self) -> Box<dyn Deed> {
         Box::new(self.clone())
     }
-    fn apply(self: Box<Self>, volume: &mut super::volume::Volume) {
-        self(volume);
-    }
 }
 
-impl Clone for Effect {
-    fn clone(&self) -> Effect {
-        match self {
-            Effect::Send { conn, message, gate } => {
-                Effect::Send { conn: *conn, message: *message, gate: *gate }
-            }
-            Effect::Close { conn, abort } => Effect::Close { conn: *conn, abort: *abort },
-            Effect::Listen(listener) => Effect::Listen(*listener),
-            Effect::Unlisten { port } => Effect::Unlisten { port: *port },
-            Effect::Publish { name, to, life } => {
-                Effect::Publish { name: *name, to: *to, life: *life }
-            }
-            Effect::ClaimAddress { address, holder, claim } => {
-                Effect::ClaimAddress { address: *address, holder: *holder, claim: *claim }
-            }
-            Effect::Balance(new) => Effect::Balance(new.clone()),
-            Effect::Acquire { resource, tag, shared } => {
-                Effect::Acquire { resource: *resource, tag: *tag, shared: *shared }
-            }
-            Effect::Release { resource, shared } => {
-                Effect::Release { resource: *resource, shared: *shared }
-            }
-            Effect::Sync { file, tag } => Effect::Sync { file: *file, tag: *tag },
-            Effect::Replace { file, data, bytes, tag } => {
-                Effect::Replace { file: *file, data: data.clone_box(), bytes: *bytes, tag: *tag }
-            }
-            Effect::Read { bytes, tag } => Effect::Read { bytes: *bytes, tag: *tag },
-            Effect::Space { tag } => Effect::Space { tag: *tag },
-            Effect::StartFlow { flow, to, bytes, rate_cap } => {
-                Effect::StartFlow { flow: *flow, to: *to, bytes: *bytes, rate_cap: *rate_cap }
-            }
-            Effect::StopFlow(flow) => Effect::StopFlow(*flow),
-            Effect::Note(note) => Effect::Note(*note),
-            Effect::Invariant(name) => Effect::Invariant(name),
-            Effect::OpenGate(gate) => Effect::OpenGate(*gate),
-            Effect::Mark(mark) => Effect::Mark(*mark),
-            Effect::Exit(reason) => Effect::Exit(reason),
-            Effect::Crash(crash) => Effect::Crash(*crash),
-            Effect::Volume(change) => Effect::Volume(change.clone_box()),
-        }
+impl Clone for Box<dyn Deed> {
+    fn clone(&self) -> Box<dyn Deed> {
+        (**self).clone_box()
     }
 }
 
@@ -147,6 +102,7 @@ struct Batch {
     /// `None`: it is free, or its process died.
     process: Option<ProcessId>,
     effects: Vec<Effect>,
+    deeds: VecDeque<Box<dyn Deed>>,
 }
 
 /// The batches that wait for their work; slots are used again, with their room.
@@ -157,6 +113,7 @@ pub(super) struct Held {
 }
 
 impl Held {
+    #[inline]
     pub(super) fn open(&mut self, process: ProcessId) -> u32 {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.batches.push(Batch::default());
@@ -166,12 +123,18 @@ impl Held {
         slot
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn push(&mut self, batch: u32, effect: Effect) {
         self.batches[batch as usize].effects.push(effect);
     }
 
+    pub(super) fn push_deed(&mut self, batch: u32, deed: Box<dyn Deed>) {
+        self.push(batch, Effect::Deed);
+        self.batches[batch as usize].deeds.push_back(deed);
+    }
+
     /// Whose batch it is; `None`: its process died.
+    #[inline]
     pub(super) fn owner(&self, batch: u32) -> Option<ProcessId> {
         self.batches[batch as usize].process
     }
@@ -180,37 +143,51 @@ impl Held {
 impl Core {
     /// The work is done: what was asked for behind it happens. The owner's effects begin an event.
     pub(super) fn release_held(&mut self, slot: u32) {
-        let Batch { process, mut effects } = std::mem::take(&mut self.held.batches[slot as usize]);
-        let mut crash: Option<Crash> = None;
-        for effect in effects.drain(..) {
-            let burnt = crash.is_some_and(|crash| crash.effects == 0);
-            let Some(process) = process.filter(|one| !burnt && self.processes[one.index()].alive)
-            else {
-                if let Effect::Send { message, .. } = effect {
-                    self.discard(message);
-                }
-                continue;
+        let at = slot as usize;
+        let Some(process) = self.held.batches[at].process.take() else {
+            assert!(self.held.batches[at].effects.is_empty(), "the dead ask for nothing");
+            return self.held.free.push(slot);
+        };
+        let (mut done, mut crash) = (0, None::<Crash>);
+        while let batch = &mut self.held.batches[at]
+            && let Some(effect) = batch.effects.get(done)
+        {
+            if crash.is_some_and(|crash| crash.effects == 0)
+                || !self.processes[process.index()].alive
+            {
+                self.drop_held(at, done);
+                break;
+            }
+            let lit = if let Effect::Deed = effect {
+                batch.deeds.pop_front().expect("one for each")(self, process)
+            } else {
+                let effect = *effect;
+                self.apply(process, effect)
             };
-            let lit = self.apply(process, effect);
             crash = crash.map(|crash| Crash { effects: crash.effects - 1, ..crash }).or(lit);
+            done += 1;
         }
-        self.held.batches[slot as usize].effects = effects;
+        self.held.batches[at].effects.clear();
         self.held.free.push(slot);
-        if let Some((process, crash)) = process.zip(crash) {
+        if let Some(crash) = crash {
             self.crash(process, crash);
         }
     }
 
     pub(super) fn forget_held(&mut self, process: ProcessId) {
         for slot in 0..self.held.batches.len() {
-            let batch = &mut self.held.batches[slot];
-            if batch.process.take_if(|owner| *owner == process).is_none() {
-                continue;
+            if self.held.batches[slot].process == Some(process) {
+                self.drop_held(slot, 0);
             }
-            for effect in std::mem::take(&mut batch.effects) {
-                if let Effect::Send { message, .. } = effect {
-                    self.discard(message);
-                }
+        }
+    }
+
+    /// No more than the first effects of a batch have happened, or will.
+    #[cold]
+    fn drop_held(&mut self, slot: usize, done: usize) {
+        for effect in &std::mem::take(&mut self.held.batches[slot]).effects[done..] {
+            if let Effect::Send { message, .. } = *effect {
+                self.discard(message);
             }
         }
     }
@@ -219,9 +196,9 @@ impl Core {
     #[inline(always)]
     pub(super) fn apply(&mut self, process: ProcessId, effect: Effect) -> Option<Crash> {
         match effect {
-            Effect::Send { conn, message, gate } => {
+            Effect::Send { conn, message, bytes, gate } => {
                 let gate = gate.map_or(EventId(0), |gate| self.opened((process, gate), conn));
-                self.send(conn, message, gate);
+                self.send(conn, message, bytes, gate);
             }
             Effect::Close { conn, abort } => {
                 self.forget_unread(process, conn);
@@ -239,16 +216,11 @@ impl Core {
             Effect::ClaimAddress { address, holder, claim } => {
                 self.claim(address, (process, holder), claim)
             }
-            Effect::Balance(new) => self.balance(process, new),
             Effect::Acquire { resource, tag, shared } => {
                 self.acquire(process, resource, (tag, shared));
             }
             Effect::Release { resource, shared } => self.release(process, resource, shared),
             Effect::Sync { file, tag } => self.start_sync(process, file, tag),
-            Effect::Replace { file, data, bytes, tag } => {
-                self.start_replace(process, file, (data, bytes), tag);
-                return self.pass_disk_write(process);
-            }
             Effect::Read { bytes, tag } => self.start_read(process, bytes, tag),
             Effect::Space { tag } => self.start_space(process, tag),
             Effect::StartFlow { flow, to, bytes, rate_cap } => {
@@ -267,22 +239,17 @@ impl Core {
             Effect::Exit(reason) => {
                 self.end_process(process, super::core::Life::Exited(reason), false);
             }
-            Effect::Volume(change) => {
-                change.apply(self.volume(process));
-                return self.pass_disk_write(process);
-            }
+            Effect::Deed => unreachable!("its batch has it"),
         }
         None
     }
 
-    pub(super) fn acquire(&mut self, process: ProcessId, resource: ResourceId, how: (Tag, bool)) {
-        let (tag, shared) = how;
+    #[inline(always)]
+    fn acquire(&mut self, process: ProcessId, resource: ResourceId, (tag, shared): (Tag, bool)) {
         let state = &mut self.processes[process.index()].resources[resource.index()];
         if super::limits::WAITERS_MAX <= state.waiting() {
-            self.limit_hit.get_or_insert("WAITERS_MAX");
-            return;
-        }
-        if state.acquire(tag, shared, self.now).is_some() {
+            self.hit_limit("WAITERS_MAX");
+        } else if state.acquire(tag, shared, self.now).is_some() {
             self.granted.push_back((process, resource, tag));
         }
     }

@@ -5,8 +5,6 @@
 //! Never here: what the work is; disks, network.
 //! Modelled on: a scheduler's run queue as its victims see it: a factor with a long tail.
 
-use std::collections::VecDeque;
-
 use super::ctx::Ctx;
 use super::dice::{Address, Noise, Purpose};
 use super::disk::DiskOptions;
@@ -101,9 +99,12 @@ impl Pace {
 /// The cores of a host.
 #[derive(Clone)]
 pub(super) struct Cores {
-    /// When each is free again, the earliest first.
-    free_at: VecDeque<SimTime>,
+    /// When each is free again: a ring that rises from `first` on, up to `latest`.
+    free_at: Vec<SimTime>,
+    first: usize,
+    latest: SimTime,
     contention: Contention,
+    is_contended: bool,
     pub(super) pace: Pace,
     noise: Noise,
     /// So far.
@@ -113,7 +114,10 @@ pub(super) struct Cores {
 impl Cores {
     pub(super) fn new(options: &HostOptions, address: Address) -> Cores {
         Cores {
-            free_at: vec![SimTime::START; options.cores.max(1) as usize].into(),
+            free_at: vec![SimTime::START; options.cores.max(1) as usize],
+            first: 0,
+            latest: SimTime::START,
+            is_contended: options.contention != Contention::default(),
             contention: options.contention,
             pace: Pace::default(),
             noise: Noise::of(address, CONTENTION, 0),
@@ -127,24 +131,40 @@ impl Cores {
 
     /// When work of `span` that may start at `from` will be done, on the first free core; `woken`:
     /// by a thread that slept until then.
+    #[inline]
     pub(super) fn occupy(&mut self, from: SimTime, span: SimDuration, woken: bool) -> SimTime {
-        let from = self.free_at.pop_front().expect("a host has a core").max(from);
-        let span = if woken { self.stretched(from, span) } else { self.slowed(from, span) };
-        let done = from + span;
-        if self.free_at.back().is_none_or(|last| *last <= done) {
-            self.free_at.push_back(done);
-        } else {
-            self.free_at.insert(self.free_at.partition_point(|other| *other <= done), done);
+        let from = self.free_at[self.first].max(from);
+        let done = from
+            + match (self.is_contended || self.pace.times != 1, woken) {
+                (false, _) => span,
+                (true, true) => self.stretched(from, span),
+                (true, false) => self.slowed(from, span),
+            };
+        self.free_at[self.first] = done;
+        self.first = if self.first + 1 == self.free_at.len() { 0 } else { self.first + 1 };
+        if done < self.latest {
+            self.overtake();
         }
+        self.latest = self.latest.max(done);
         done
     }
 
+    /// The core that was taken last is free before others.
+    #[cold]
+    fn overtake(&mut self) {
+        self.free_at.rotate_left(std::mem::take(&mut self.first));
+        let done = self.free_at.pop().expect("a host has a core");
+        self.free_at.insert(self.free_at.partition_point(|other| *other <= done), done);
+    }
+
     /// How long a thread that is woken takes for work of `span`, beside others' work.
+    #[inline(never)]
     pub(super) fn stretched(&mut self, from: SimTime, span: SimDuration) -> SimDuration {
         let Contention { wait, wait_spread_ppm, .. } = self.contention;
         self.drawn(wait, wait_spread_ppm).min(WAIT_MAX) + self.slowed(from, span)
     }
 
+    #[inline(never)]
     fn slowed(&mut self, from: SimTime, span: SimDuration) -> SimDuration {
         let span = self.drawn(span, self.contention.spread_ppm);
         self.pace.stretch(from, span)
@@ -152,7 +172,7 @@ impl Cores {
 
     #[inline]
     fn drawn(&mut self, median: SimDuration, spread_ppm: u64) -> SimDuration {
-        if median.is_zero() || self.contention == Contention::default() {
+        if median.is_zero() || !self.is_contended {
             return median;
         }
         self.draw(median, spread_ppm)
@@ -201,6 +221,24 @@ mod tests {
         // One in six lies beyond a deviation: 30 ms x e^0.5.
         let beyond = spans.iter().filter(|one| SimDuration::from_micros(49_462) < **one).count();
         assert!((250..=390).contains(&beyond), "{beyond}");
+    }
+
+    #[test]
+    fn work_takes_the_core_that_is_free_first() {
+        let address = Address { seed: 1, lineage: 0, entity: 2 };
+        for count in [1, 2, 5] {
+            let mut ring =
+                Cores::new(&HostOptions { cores: count, ..HostOptions::default() }, address);
+            let mut twin = vec![SimTime::START; count as usize];
+            for n in 0..2_000 {
+                let [late, span] = Noise::keyed(1, 2).at(n).0.map(|word| word % 100);
+                let (from, span) =
+                    (SimTime::from_nanos(12 * n + late), SimDuration::from_nanos(span));
+                let first = twin.iter_mut().min().unwrap();
+                *first = from.max(*first) + span;
+                assert_eq!(ring.occupy(from, span, true), *first);
+            }
+        }
     }
 
     #[test]

@@ -6,6 +6,7 @@
 
 pub mod cause;
 pub mod census;
+mod clock;
 pub mod config;
 pub mod control;
 pub mod core;

@@ -41,6 +41,7 @@ impl ResourceState {
         ResourceState { name, capacity, exclusive: 0, shared: 0, queue: VecDeque::new() }
     }
 
+    #[inline]
     pub(super) fn waiting(&self) -> usize {
         self.queue.len()
     }
@@ -53,6 +54,7 @@ impl ResourceState {
         }
     }
 
+    #[inline]
     fn admit(&mut self, shared: bool) {
         if shared {
             self.shared += 1;
@@ -62,13 +64,19 @@ impl ResourceState {
     }
 
     /// The grant, at once if nobody is before.
+    #[inline]
     pub(super) fn acquire(&mut self, tag: Tag, shared: bool, now: SimTime) -> Option<Grant> {
         if self.queue.is_empty() && self.admits(shared) {
             self.admit(shared);
             return Some(Grant { tag, since: now });
         }
-        self.queue.push_back(Waiter { tag, shared, since: now });
+        self.enqueue(Waiter { tag, shared, since: now });
         None
+    }
+
+    #[cold]
+    fn enqueue(&mut self, waiter: Waiter) {
+        self.queue.push_back(waiter);
     }
 
     /// Takes a waiter out of the queue. `false`: it was not waiting.
@@ -77,6 +85,7 @@ impl ResourceState {
         at.is_some_and(|at| self.queue.remove(at).is_some())
     }
 
+    #[inline]
     pub(super) fn release(&mut self, shared: bool) {
         let held = if shared { &mut self.shared } else { &mut self.exclusive };
         *held = held.checked_sub(1).expect("released what is held");

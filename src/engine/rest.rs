@@ -23,15 +23,23 @@ use super::world::World;
 
 impl Core {
     /// Before the next event, if it is due by then.
-    #[inline]
+    #[inline(always)]
     pub(super) fn settle(&mut self, until: SimTime) {
-        if !self.rounds.is_empty() || !self.pinging.is_empty() {
+        if !(self.rounds.is_empty() && self.pinging.is_empty() || self.next_stirs_nothing()) {
             self.stir(until);
         }
     }
 
+    /// What most events are. `false`: perhaps it does.
+    #[inline(always)]
+    fn next_stirs_nothing(&self) -> bool {
+        let process = self.list.first().and_then(|due| self.works_for(due.event));
+        process.is_some_and(|process| self.is_apart(process))
+    }
+
     /// What is a habit goes to rest instead; what happens to those who take part in something that
     /// rests brings it back, and that may be due before it.
+    #[inline(never)]
     fn stir(&mut self, until: SimTime) {
         while self.list.peek().is_some_and(|at| at <= until)
             && let Some(Due { handle, at, event, .. }) = self.list.first()
@@ -96,6 +104,7 @@ impl Core {
     }
 
     /// Whether nothing that rests goes otherwise because of an event.
+    #[inline(always)]
     fn is_quiet(&self, event: &Event) -> bool {
         if let Event::Segment { end, segment } = *event {
             let message = Slot { interface: self.interface_at(end), index: segment.index };
@@ -107,29 +116,43 @@ impl Core {
     /// Ends the rests that a process takes part in, or all. `true`: there was one.
     #[inline(always)]
     fn wake(&mut self, process: Option<ProcessId>, at: SimTime) -> bool {
-        let rounds = self.rounds.any_rests() && self.wake_rounds(process, at);
+        let rounds = self.rounds.any_rests(process) && self.wake_rounds(process, at);
         self.pinging.is_disturbed_by(process) && self.wake_pings(at) || rounds
     }
 
-    /// Whether nothing that may rest depends on a process.
+    /// Whether an event of a process can now neither end a rest nor keep one from beginning.
+    #[inline(always)]
     fn is_apart(&self, process: ProcessId) -> bool {
-        self.rounds.are_without(process) && !self.pinging.is_disturbed_by(Some(process))
+        self.rounds.overlook(process) && !self.pinging.is_disturbed_by(Some(process))
     }
 
     /// Whom an event happens to; `None`: it may concern any.
+    #[inline(always)]
     fn happens_to(&self, event: &Event) -> Option<ProcessId> {
-        if let Event::Segment { end, .. } = *event {
-            Some(self.process_at(end))
+        if let Some(process) = self.works_for(event) {
+            Some(process)
         } else if let Event::Syn { slot, .. } = *event {
             Some(self.process_at(slot << 1 | 1))
-        } else if let Event::Disk { operation } = *event {
-            self.operator(operation)
-        } else if let Event::Worked { batch } = *event {
-            self.held.owner(batch)
         } else if let Event::Start { process } = *event {
             Some(process)
         } else {
             event.owner().filter(|_| !matches!(event, Event::Exit { .. }))
+        }
+    }
+
+    /// The same of the events that requests are made of.
+    #[inline(always)]
+    fn works_for(&self, event: &Event) -> Option<ProcessId> {
+        if let Event::Segment { end, .. } = *event {
+            Some(self.process_at(end))
+        } else if let Event::Disk { operation } = *event {
+            self.operator(operation)
+        } else if let Event::Worked { batch } = *event {
+            self.held.owner(batch)
+        } else if let Event::Timer { process, .. } = *event {
+            Some(process)
+        } else {
+            None
         }
     }
 }

@@ -24,16 +24,16 @@ struct Slab<I: Interface> {
 
 impl<I: Interface> Slab<I> {
     #[inline(always)]
+    const fn has_room(&self) -> bool {
+        (self.free as usize) < self.entries.len()
+    }
+
+    #[inline(always)]
     fn put(&mut self, message: I::Message) -> u32 {
-        let index = self.free;
-        if self.entries.len() == index as usize {
-            std::hint::cold_path();
-            self.entries.push(Entry::Free(index + 1));
-        }
-        let entry = &mut self.entries[index as usize];
+        let entry = &mut self.entries[self.free as usize];
         let Entry::Free(next) = *entry else { unreachable!("it was free") };
-        (*entry, self.free) = (Entry::Holds(message), next);
-        index
+        *entry = Entry::Holds(message);
+        std::mem::replace(&mut self.free, next)
     }
 
     #[inline(always)]
@@ -90,8 +90,8 @@ impl<I: Interface> AnySlab for Slab<I> {
 }
 
 #[cold]
-fn mistaken(spoken: &str, expected: &str) -> ! {
-    panic!("the connection speaks {spoken}, not {expected}")
+fn mistaken(types: &[(TypeId, &str)], spoken: InterfaceId, expected: &str) -> ! {
+    panic!("the connection speaks {}, not {expected}", types[spoken.index()].1)
 }
 
 /// The slabs of all interfaces that have been spoken.
@@ -147,20 +147,24 @@ impl Slabs {
     pub(super) fn put<I: Interface>(&mut self, guess: InterfaceId, message: I::Message) -> Slot {
         let slab = self.slabs.get_mut(guess.index()).map(|slab| &mut **slab as &mut dyn Any);
         match slab.and_then(<dyn Any>::downcast_mut::<Slab<I>>) {
-            Some(slab) => Slot { interface: guess, index: slab.put(message) },
-            None => self.put_anywhere::<I>(message),
+            Some(slab) if slab.has_room() => Slot { interface: guess, index: slab.put(message) },
+            Some(_) | None => self.put_anywhere::<I>(message),
         }
     }
 
-    /// The same without a guess.
+    /// The same without a guess, or without room.
     #[cold]
     #[inline(never)]
     pub(super) fn put_anywhere<I: Interface>(&mut self, message: I::Message) -> Slot {
         let interface = self.interface::<I>();
-        Slot { interface, index: self.typed::<I>(interface).put(message) }
+        let slab = self.typed::<I>(interface);
+        if !slab.has_room() {
+            slab.entries.push(Entry::Free(slab.free + 1));
+        }
+        Slot { interface, index: slab.put(message) }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn take<I: Interface>(&mut self, slot: Slot) -> I::Message {
         self.typed::<I>(slot.interface).take(slot.index)
     }
@@ -169,10 +173,10 @@ impl Slabs {
         self.typed::<I>(slot.interface).peek(slot.index)
     }
 
-    #[inline]
+    #[inline(always)]
     fn typed<I: Interface>(&mut self, at: InterfaceId) -> &mut Slab<I> {
         let slab: &mut dyn Any = &mut *self.slabs[at.index()];
-        slab.downcast_mut().unwrap_or_else(|| mistaken(self.types[at.index()].1, I::NAME))
+        slab.downcast_mut().unwrap_or_else(|| mistaken(&self.types, at, I::NAME))
     }
 
     pub(super) fn is_quiet(&self, slot: Slot) -> bool {

@@ -46,23 +46,24 @@ impl<K: Ord, V> SmallMap<K, V> {
     }
 
     /// Where the key lies, or would.
-    #[inline]
+    #[inline(always)]
     fn place(&self, key: &K) -> Result<usize, usize> {
-        let is_at = |place| self.entries.get(place).is_some_and(|entry| entry.0.cmp(key).is_eq());
-        if is_at(self.recent[0]) {
-            return Ok(self.recent[0]);
-        }
-        match self.entries.back().map(|last| last.0.cmp(key)) {
-            None | Some(Ordering::Less) => Err(self.entries.len()),
-            Some(Ordering::Equal) => Ok(self.entries.len() - 1),
-            Some(Ordering::Greater) if is_at(self.recent[1]) => Ok(self.recent[1]),
-            Some(Ordering::Greater) => self.search(key),
+        let is_at = |place| self.entries.get(place).is_some_and(|entry| entry.0 == *key);
+        match self.recent {
+            [last, _] if is_at(last) => Ok(last),
+            [_, before] if is_at(before) => Ok(before),
+            _ if self.entries.is_empty() => Err(0),
+            _ => self.search(key),
         }
     }
 
     #[inline(never)]
     fn search(&self, key: &K) -> Result<usize, usize> {
-        self.entries.binary_search_by(|entry| entry.0.cmp(key))
+        match self.entries.back().map(|last| last.0.cmp(key)) {
+            None | Some(Ordering::Less) => Err(self.entries.len()),
+            Some(Ordering::Equal) => Ok(self.entries.len() - 1),
+            Some(Ordering::Greater) => self.entries.binary_search_by(|entry| entry.0.cmp(key)),
+        }
     }
 
     #[inline]
@@ -98,7 +99,7 @@ impl<K: Ord, V> SmallMap<K, V> {
             return rarely(|| self.as_crowd().entry(key).or_insert_with(make));
         }
         let place = self.place(&key).unwrap_or_else(|place| {
-            self.entries.insert(place, (key, make()));
+            rarely(|| self.entries.insert(place, (key, make())));
             place
         });
         self.visit(place)

@@ -92,7 +92,8 @@ impl<T: Copy> Stacks<T> {
         Some(self.places[chunk * CHUNK + within])
     }
 
-    pub(super) fn replace(&mut self, place: u32, item: T) {
-        self.places[place as usize] = item;
+    #[inline]
+    pub(super) fn at_mut(&mut self, place: u32) -> &mut T {
+        &mut self.places[place as usize]
     }
 }

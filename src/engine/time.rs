@@ -137,9 +137,15 @@ impl SimTime {
         self.ns
     }
     /// The span from an earlier moment to this one.
+    #[inline]
     pub fn since(self, earlier: SimTime) -> SimDuration {
-        assert!(earlier <= self, "time ran backwards: {earlier:?} is after {self:?}");
-        SimDuration { ns: self.ns - earlier.ns }
+        let Some(ns) = self.ns.checked_sub(earlier.ns) else { self.ran_backwards(earlier) };
+        SimDuration { ns }
+    }
+
+    #[cold]
+    fn ran_backwards(self, earlier: SimTime) -> ! {
+        panic!("time ran backwards: {earlier:?} is after {self:?}")
     }
     /// The span since the start.
     pub const fn since_start(self) -> SimDuration {

@@ -99,6 +99,7 @@ impl Triggers {
 
 impl Core {
     /// Records a mark; returns what kills the process that passes it.
+    #[inline]
     pub(super) fn pass_mark(&mut self, process: ProcessId, mark: Mark) -> Option<Crash> {
         self.causes.mark(self.event, mark);
         if let Some(passed) = &mut self.passed {
@@ -110,13 +111,17 @@ impl Core {
     /// A disk write: a crash point like a mark, but of no meaning to a path.
     #[inline]
     pub(super) fn pass_disk_write(&mut self, process: ProcessId) -> Option<Crash> {
-        if self.triggers.armed.is_empty() {
-            return None;
-        }
         self.hit(process, DISK_WRITTEN)
     }
 
+    #[inline]
     fn hit(&mut self, process: ProcessId, mark: Mark) -> Option<Crash> {
+        let is_awaited = self.triggers.armed.iter().any(|(_, armed)| armed.mark == mark);
+        if is_awaited { self.count_passage(process, mark) } else { None }
+    }
+
+    #[cold]
+    fn count_passage(&mut self, process: ProcessId, mark: Mark) -> Option<Crash> {
         let mut crash = None;
         let (now, hits) = (self.now, &mut self.hits);
         self.triggers.armed.retain_mut(|(trigger, armed)| {

@@ -17,8 +17,15 @@ use super::time::{SimDuration, SimTime};
 const WRITE_BACK: SimDuration = SimDuration::from_secs(35);
 
 /// Kind and number: `("edits_inprogress", 1001)`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Eq)]
 pub struct FileName(pub &'static str, pub u64);
+
+impl PartialEq for FileName {
+    #[inline]
+    fn eq(&self, other: &FileName) -> bool {
+        self.1 == other.1 && (std::ptr::eq(self.0, other.0) || self.0 == other.0)
+    }
+}
 
 /// By kind, then by number. Each write looks its file up, and two kinds are one constant or differ
 /// early: a call of `memcmp` costs more than they do.
@@ -47,10 +54,8 @@ pub trait Record: Clone + Send + Sync + 'static {
     fn bytes(&self) -> u32;
 }
 
-pub(super) trait AnyFile: Send {
+pub(super) trait AnyFile: Any + Send {
     fn clone_box(&self) -> Box<dyn AnyFile>;
-    fn as_any(&self) -> &dyn Any;
-    fn as_any_mut(&mut self) -> &mut dyn Any;
     fn len(&self) -> usize;
     fn truncate(&mut self, keep: usize);
 }
@@ -58,12 +63,6 @@ pub(super) trait AnyFile: Send {
 impl<R: Record> AnyFile for Log<R> {
     fn clone_box(&self) -> Box<dyn AnyFile> {
         Box::new(self.clone())
-    }
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
-    fn as_any_mut(&mut self) -> &mut dyn Any {
-        self
     }
     fn len(&self) -> usize {
         Log::len(self)
@@ -156,12 +155,14 @@ impl File {
     }
 
     /// What was there when the sync was asked for is on the platter.
+    #[inline]
     fn synced(&mut self, covered: Coverage) {
         self.bytes_unsynced = self.bytes_unsynced.saturating_sub(covered.bytes);
         if self.version == covered.version {
-            self.synced = self.synced.max(covered.records.min(self.data.len()));
+            let records = self.data.len();
+            self.synced = self.synced.max(covered.records.min(records));
             self.platter = None;
-            if self.synced == self.data.len() {
+            if self.synced == records {
                 self.dirty_since = None;
             }
         }
@@ -169,6 +170,7 @@ impl File {
 
     /// Before a change, and before a power loss: what the kernel has written back by now is on the
     /// platter.
+    #[inline]
     fn write_back(&mut self, reached: SimTime) {
         if self.dirty_since.is_some_and(|since| since + WRITE_BACK <= reached) {
             (self.synced, self.platter, self.cut) = (self.data.len(), None, false);
@@ -176,6 +178,7 @@ impl File {
         }
     }
 
+    #[inline]
     fn changes(&mut self, clock: Clock) {
         self.write_back(clock.reached);
         self.dirty_since.get_or_insert(clock.now);
@@ -211,7 +214,7 @@ pub(super) struct Volume {
 impl Volume {
     pub(super) fn records<R: Record>(&self, name: FileName) -> Option<&Log<R>> {
         let file = self.files.get(&name)?;
-        Some(file.data.as_any().downcast_ref().unwrap_or_else(|| wrong_type(name)))
+        Some((&*file.data as &dyn Any).downcast_ref().unwrap_or_else(|| wrong_type(name)))
     }
 
     pub(super) fn names(&self, kind: &'static str) -> Vec<FileName> {
@@ -229,7 +232,7 @@ impl Volume {
         }
         file.changes(self.clock);
         file.bytes_unsynced += u64::from(record.bytes());
-        let log = file.data.as_any_mut().downcast_mut::<Log<R>>();
+        let log = (&mut *file.data as &mut dyn Any).downcast_mut::<Log<R>>();
         log.unwrap_or_else(|| wrong_type(name)).push(record);
     }
 
@@ -260,7 +263,7 @@ impl Volume {
         if let Some(file) = self.files.get_mut(&name)
             && file.platter.is_some()
             && !self.full
-            && let Some(log) = file.data.as_any_mut().downcast_mut::<Log<R>>()
+            && let Some(log) = (&mut *file.data as &mut dyn Any).downcast_mut::<Log<R>>()
             && let Some(only) = log.only_mut()
             && file.dirty_since.is_some_and(|since| self.clock.reached < since + WRITE_BACK)
         {
@@ -340,6 +343,7 @@ impl Volume {
 
     /// Upstream's writer hears of a write without room from that write: of one that came after this
     /// sync was asked for, a later sync tells.
+    #[inline]
     pub(super) fn coverage(&mut self, name: FileName) -> Coverage {
         self.files.get_mut(&name).map_or(Coverage::NOTHING, |file| Coverage {
             inode: file.inode,
@@ -350,19 +354,15 @@ impl Volume {
         })
     }
 
-    /// The file that a sync was asked for, under its name of now.
-    fn covered(&mut self, name: FileName, covered: Coverage) -> Option<&mut File> {
-        let same = |file: &File| file.inode == covered.inode;
-        if self.files.get(&name).is_some_and(same) {
-            return self.files.get_mut(&name);
-        }
-        self.files.values_mut().find(|file| same(file))
-    }
-
     /// A sync ends. `false`: the volume is full, or a write to the file had found no room.
     pub(super) fn end_sync(&mut self, name: FileName, covered: Coverage, lies: bool) -> bool {
         let full = self.full;
-        let Some(file) = self.covered(name, covered) else { return !full };
+        let same = |file: &&mut File| file.inode == covered.inode;
+        let file = match self.files.get_mut(&name).filter(same) {
+            Some(file) => Some(file),
+            None => self.files.values_mut().find(same), // it was renamed meanwhile
+        };
+        let Some(file) = file else { return !full };
         let failed = covered.short || full;
         file.untold &= !covered.short;
         if !(failed || lies) {

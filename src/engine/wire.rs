@@ -120,10 +120,10 @@ impl Core {
 
     /// The same on links that an impairment made narrow, for a message that gets there `at`.
     pub(super) fn squeeze(&mut self, path: [HostId; 2], bytes: u64, at: SimTime) -> SimTime {
-        if self.net.impaired.is_empty() {
+        let [from, to] = path;
+        if self.net.narrow(from, to).next().is_none() {
             return at;
         }
-        let [from, to] = path;
         let narrow: Vec<(Wire, u64)> = self.net.narrow(from, to).collect();
         narrow.into_iter().fold(at, |at, (wire, bytes_s)| {
             let alone = SimDuration::from_nanos(bytes * 1_000_000_000 / bytes_s);

@@ -100,7 +100,7 @@ impl World {
         });
         let address = self.core.address(&format!("host:{name}"));
         let booted_ns = below(weather_word(address, BOOTED, 0), BOOTED_NS_MAX);
-        let clock = super::core::Clock::new(booted_ns, options.drift_ppm);
+        let clock = super::clock::Clock::new(booted_ns, options.drift_ppm);
         self.core.has_drift |= options.drift_ppm != 0;
         let cores = Cores::new(&options, address);
         let name = name.to_string();
@@ -294,10 +294,13 @@ impl World {
     /// Whether there are notes, turns, hits or broken invariants that nobody has taken.
     #[inline]
     pub const fn has_news(&self) -> bool {
-        !(self.core.notes.is_empty()
-            && self.core.turns.is_empty()
-            && self.core.hits.is_empty()
-            && self.core.broken.is_empty())
+        !self.core.notes.is_empty() || self.has_more_than_notes()
+    }
+
+    /// Whether there are turns, hits or broken invariants.
+    #[inline]
+    pub const fn has_more_than_notes(&self) -> bool {
+        self.core.turns.len() | self.core.hits.len() | self.core.broken.len() != 0
     }
 
     /// Turns in the lives of processes since the last call.

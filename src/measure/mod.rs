@@ -322,8 +322,14 @@ impl Measures {
     /// to each of its clients: the run may end as far as the measures go.
     pub fn settled(&self, now: SimTime) -> bool {
         let all_served = |at| self.services.iter().all(|service| service.all_served_since(at));
-        self.disturbed.is_none_or(|at| at + self.stability <= now && all_served(at))
+        self.may_settle_by(now)
+            && self.disturbed.is_none_or(all_served)
             && self.services.iter().all(|service| service.settled(now))
+    }
+
+    /// `false`: whatever is noted until then, nothing is settled.
+    pub fn may_settle_by(&self, then: SimTime) -> bool {
+        self.disturbed.is_none_or(|at| at + self.stability <= then)
     }
 
     /// Whether anybody has asked for a service since measuring began.

@@ -36,11 +36,24 @@ impl<E> Default for Outbox<E> {
 
 impl<E> Outbox<E> {
     /// Asks for one more effect.
+    #[inline]
     pub fn ask(&mut self, effect: E) {
         self.effects.push(effect);
     }
 
+    /// After a step: tells what broke, and turns the effects over, so that they are popped in the
+    /// order asked for.
+    #[inline]
+    pub fn turn_over(&mut self, broke: impl FnMut(&'static str)) {
+        if !self.broken.is_empty() {
+            std::hint::cold_path();
+            self.broken.drain(..).for_each(broke);
+        }
+        self.effects.reverse();
+    }
+
     /// Records `name` as broken unless it holds.
+    #[inline]
     pub fn invariant(&mut self, name: &'static str, holds: bool) {
         if !holds {
             self.broken.push(name);

@@ -25,14 +25,20 @@ pub(super) struct Claims {
 }
 
 impl Claims {
-    pub(super) fn observe(&mut self, by: ProcessId, fact: &Fact) {
-        if matches!(fact, Fact::Durable { .. }) {
-            if self.stored.last() != Some(&by) {
-                self.stored.retain(|other| *other != by);
-                self.stored.push(by);
+    #[inline]
+    pub(super) fn has_stored(&mut self, by: ProcessId) {
+        // Those who have stored since it last did move up.
+        let mut moving = by;
+        for place in self.stored.iter_mut().rev() {
+            moving = std::mem::replace(place, moving);
+            if moving == by {
+                return;
             }
-            return;
         }
+        self.stored.insert(0, moving);
+    }
+
+    pub(super) fn observe(&mut self, by: ProcessId, fact: &Fact) {
         if let Fact::RoleClaimed { resource, role, term } = *fact {
             self.drop_claim(by, resource, role);
             self.open.push(Claim { process: by, resource, role, term });
@@ -83,5 +89,12 @@ mod tests {
         assert_eq!(claims.holders(role), [b, a]);
         claims.observe(b, &Fact::RoleLost { resource, role, term });
         assert_eq!((claims.holders(role), claims.of(b).len()), (vec![a], 0));
+    }
+
+    #[test]
+    fn who_stored_last_stands_last_and_nobody_twice() {
+        let mut claims = Claims::default();
+        [1, 2, 3, 3, 1, 4, 3].into_iter().for_each(|by| claims.has_stored(ProcessId(by)));
+        assert_eq!(claims.stored(), [2, 1, 4, 3].map(ProcessId));
     }
 }

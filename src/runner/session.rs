@@ -68,10 +68,22 @@ pub struct Session {
     pub(super) audits_open: u32,
     audit_names: Arc<[NoteName]>,
     healed_demanded: bool,
-    asks_each_event: bool,
     pub(super) ends_when_violated: bool,
     /// Of runs in a search.
     pub(super) behaviour: Option<Behaviour>,
+}
+
+/// What ends an advance before its time.
+#[derive(Clone, Copy)]
+enum Goal {
+    /// Nothing.
+    Time,
+    /// So many have been dispatched.
+    Events(u64),
+    /// Everything is over.
+    End,
+    /// Every client has read its writes back.
+    Audited,
 }
 
 /// An audit that takes longer says nothing about the writes that it did not reach.
@@ -151,7 +163,6 @@ impl Session {
             audits_open: 0,
             audit_names: audit_names.into(),
             healed_demanded: false,
-            asks_each_event: false,
             ends_when_violated: false,
             behaviour: None,
         })
@@ -202,21 +213,19 @@ impl Session {
 
     /// Advances to `until`; faults strike and heal at their moments.
     pub fn advance(&mut self, until: SimTime) {
-        self.advance_unless(until, |_| false);
+        self.advance_to(until, Goal::Time);
     }
 
     /// Advances event by event until so many have been dispatched.
     pub fn advance_to_event(&mut self, events: u64) {
         let horizon = self.horizon() + AUDIT_MAX;
-        self.asks_each_event = true;
-        self.advance_unless(horizon, |session| events <= session.world.events());
-        self.asks_each_event = false;
+        self.advance_to(horizon, Goal::Events(events));
     }
 
     /// Advances until everything is over: faults healed, services stable, or the horizon.
     pub fn advance_to_end(&mut self) {
         let horizon = self.horizon();
-        self.advance_unless(horizon, |session| session.is_over());
+        self.advance_to(horizon, Goal::End);
     }
 
     fn is_over(&self) -> bool {
@@ -245,11 +254,34 @@ impl Session {
             .map(|(_, name)| name)
     }
 
-    /// The one loop. `done` is asked at whole seconds and after each event that made news, so that
-    /// where a run ends does not depend on where it was forked.
-    fn advance_unless(&mut self, until: SimTime, done: impl Fn(&Session) -> bool) {
+    #[inline]
+    fn has_reached(&self, goal: Goal) -> bool {
+        match goal {
+            Goal::Time => false,
+            Goal::Events(events) => events <= self.world.events(),
+            Goal::End => self.is_over(),
+            Goal::Audited => self.audits_open == 0,
+        }
+    }
+
+    /// Whether no note until `stop` can end the advance or set a fault off, so that they may be
+    /// heard together.
+    fn may_hear_late(&self, goal: Goal, stop: SimTime) -> bool {
+        let goes_on = match goal {
+            Goal::Time => true,
+            Goal::End => !(self.injuries.all_over() && self.measures.may_settle_by(stop)),
+            Goal::Events(_) | Goal::Audited => false,
+        };
+        // A search ends with a violation, and follows marks and notes in one order.
+        let is_searched = self.ends_when_violated || self.behaviour.is_some();
+        goes_on && !is_searched && !self.injuries.listens()
+    }
+
+    /// The one loop. The goal is looked for at whole seconds and after each event that may reach
+    /// it, so that where a run ends does not depend on where it was forked.
+    fn advance_to(&mut self, until: SimTime, goal: Goal) {
         loop {
-            if self.world.limit_hit().is_some() || done(self) {
+            if self.world.limit_hit().is_some() || self.has_reached(goal) {
                 return;
             }
             // A trace keeps them, so that its events have the same numbers however far it goes.
@@ -260,11 +292,17 @@ impl Session {
             let look_at = SimTime::START + SimDuration::from_secs(second);
             let planned = self.injuries.next_due().unwrap_or(SimTime::NEVER);
             let stop = until.min(look_at).min(planned);
-            let step = if self.asks_each_event { World::step_by } else { World::step_to_news };
+            let asks_each_event = matches!(goal, Goal::Events(_));
+            let hears_late = self.may_hear_late(goal, stop) && !self.world.has_news();
+            let step = match (asks_each_event, hears_late) {
+                (true, _) => World::step_by,
+                (false, true) => World::step_past_notes,
+                (false, false) => World::step_to_news,
+            };
             while step(&mut self.world, stop) {
-                if self.world.has_news() || self.asks_each_event {
+                if self.world.has_news() || asks_each_event {
                     self.absorb();
-                    if done(self) {
+                    if self.has_reached(goal) {
                         return;
                     }
                     if self.injuries.next_due().is_some_and(|due| due < stop) {
@@ -274,6 +312,9 @@ impl Session {
                 if self.world.limit_hit().is_some() {
                     return;
                 }
+            }
+            if hears_late {
+                self.hear();
             }
             let stop = stop.min(self.injuries.next_due().unwrap_or(SimTime::NEVER));
             if self.world.next_due().is_none_or(|due| stop < due) {
@@ -326,12 +367,8 @@ impl Session {
 
     /// Takes the world's news to all who watch.
     fn absorb(&mut self) {
-        let turns = self.world.take_turns();
-        // A process that dies in the middle of a step has said something before.
-        let mut heard = !turns.is_empty() && self.hear();
-        for turn in turns {
-            self.on_turn(turn);
-        }
+        let is_rare = self.world.has_more_than_notes();
+        let mut heard = is_rare && self.absorb_turns();
         if let Some(behaviour) = &mut self.behaviour {
             self.world
                 .drain_passed()
@@ -342,6 +379,23 @@ impl Session {
             let Session { injuries, world, population, registry, claims, .. } = self;
             injuries.aim(world, &(&**population, &**registry, &*claims));
         }
+        if is_rare {
+            self.absorb_breaks_and_hits();
+        }
+    }
+
+    /// Whether anything was noted before them.
+    #[cold]
+    fn absorb_turns(&mut self) -> bool {
+        let turns = self.world.take_turns();
+        // A process that dies in the middle of a step has said something before.
+        let heard = !turns.is_empty() && self.hear();
+        turns.into_iter().for_each(|turn| self.on_turn(turn));
+        heard
+    }
+
+    #[cold]
+    fn absorb_breaks_and_hits(&mut self) {
         for broken in self.world.take_broken() {
             let event = EventId(self.world.events());
             self.oracle.broken(broken.name, (broken.at, event, broken.process));
@@ -405,32 +459,44 @@ impl Session {
     }
 
     fn on_note(&mut self, entry: &Stamped) {
-        let Some(fact) = Fact::read(&entry.note) else { return };
-        self.measures.observe(entry, &fact);
-        self.oracle.observe(entry, &fact);
-        self.sometimes.observe(entry.by, &fact);
+        let Some(fact) = &Fact::read(&entry.note) else { return };
+        self.measures.observe(entry, fact);
+        self.oracle.observe(entry, fact);
+        self.sometimes.observe(entry.by, fact);
+        if let Some(behaviour) = &mut self.behaviour {
+            behaviour.observe(entry.at, entry.by, fact);
+        }
+        if let Fact::Durable { .. } = fact {
+            self.claims.has_stored(entry.by);
+        } else if Injuries::may_wait_for(fact) {
+            self.on_step(entry, fact);
+        }
+        if self.watch.story {
+            self.story.fact(entry, fact, (&self.world, &self.names));
+        }
+        if self.watch.history || self.watch.trace {
+            self.history.push(*entry);
+        }
+    }
+
+    /// A fact that a trigger may wait for.
+    #[inline(never)]
+    fn on_step(&mut self, entry: &Stamped, fact: &Fact) {
         // A trigger knows a process by the role that it has just taken, or just lost.
         let is_loss = matches!(fact, Fact::RoleLost { .. });
         if !is_loss {
-            self.claims.observe(entry.by, &fact);
+            self.claims.observe(entry.by, fact);
         }
-        if let Some(behaviour) = &mut self.behaviour {
-            behaviour.observe(entry.at, entry.by, &fact);
-        }
-        if let Fact::Noted { name, .. } = fact {
+        if let Fact::Noted { name, .. } = *fact {
             self.moments.noted(entry.at, name);
             if self.audit_names.contains(&name) {
                 self.audits_open = self.audits_open.saturating_sub(1);
             }
         }
         let who = (&*self.population, &*self.registry, &self.claims);
-        self.injuries.on_fact(entry, &fact, &self.world, &who);
+        self.injuries.on_fact(entry, fact, &self.world, &who);
         if is_loss {
-            self.claims.observe(entry.by, &fact);
-        }
-        self.story.fact(entry, &fact, (&self.world, &self.names));
-        if self.watch.history || self.watch.trace {
-            self.history.push(*entry);
+            self.claims.observe(entry.by, fact);
         }
     }
 
@@ -479,7 +545,7 @@ impl Session {
         self.measures.audit_began(self.now());
         self.audits_open = self.for_clients(|spec| spec.audit);
         let deadline = self.now() + AUDIT_MAX;
-        self.advance_unless(deadline, |session| session.audits_open == 0);
+        self.advance_to(deadline, Goal::Audited);
     }
 
     /// Asks every server what it holds.

@@ -73,9 +73,6 @@ impl Story {
     }
 
     pub(super) fn fact(&mut self, entry: &Stamped, fact: &Fact, known: (&World, &Names)) {
-        if !self.told {
-            return;
-        }
         let weight = match *fact {
             Fact::RoleClaimed { role, .. } | Fact::RoleLost { role, .. } => match role {
                 Role::Active | Role::Leader => Weight::Step,

@@ -15,6 +15,7 @@ use hadr::runner::record::Record;
 use hadr::runner::warm::WarmUps;
 use hadr::runner::{Session, Watch};
 
+use crate::cases::scenarios;
 use crate::runs::Case;
 
 fn case(name: &str) -> Case {
@@ -66,6 +67,28 @@ fn the_recorded_digests_hold_in_every_build() {
         }
     }
     expect_test::expect_file!["golden/digests.txt"].assert_eq(&lines);
+}
+
+/// Under a census each message takes the general way; who counts events hears each note at once.
+fn takes_short_cuts_unseen(name: &str) {
+    let case = case(name);
+    let mut quick = case.open(2, Watch::default());
+    quick.advance_to_end();
+    let mut plain = case.open(2, Watch { census: true, ..Watch::default() });
+    plain.advance_to_event(quick.events() * 9 / 10);
+    let (quick, plain) = (quick.finish(), plain.finish());
+    assert!(Record { census: plain.census.clone(), ..quick } == plain, "{name}");
+}
+
+#[test]
+fn short_cuts_of_messages_and_notes_move_nothing() {
+    ["nn-process-kill", "metastore/compactor-dies"].into_iter().for_each(takes_short_cuts_unseen);
+}
+
+#[test]
+#[ignore = "two runs of every case"]
+fn short_cuts_move_nothing_in_any_case() {
+    scenarios("cases").iter().for_each(|path| takes_short_cuts_unseen(&path.to_string_lossy()));
 }
 
 /// A traced run carries every round out, so it has the events of one that never rests.

@@ -106,6 +106,7 @@ impl<P: RpcInterface> IpcClient<P> {
 
     /// Sends a call again, under its old identity, here or elsewhere, with what its caller has
     /// seen.
+    #[inline(always)]
     pub fn repeat(
         &mut self,
         key: ConnectionKey,
@@ -157,8 +158,12 @@ impl<P: RpcInterface> IpcClient<P> {
         let Some(index) = self.connections.iter().rposition(|c| c.conn == Some(conn)) else {
             return false;
         };
-        let step = self.connections[index].on_event(event, &mut self.completions, ctx);
-        self.after(index, step, ctx);
+        if let ConnEvent::Message(slot) = event {
+            self.connections[index].on_message(slot, &mut self.completions, ctx);
+        } else {
+            let step = self.connections[index].on_event(event, ctx);
+            self.after(index, step, ctx);
+        }
         true
     }
 
@@ -173,6 +178,7 @@ impl<P: RpcInterface> IpcClient<P> {
     }
 
     /// The next call that ended, in the order in which they did.
+    #[inline]
     pub fn completed(&mut self) -> Option<Completion<P>> {
         self.completions.pop_front()
     }

@@ -14,7 +14,7 @@ use super::wire::{
 };
 use crate::clients::selector::given_up_after;
 use crate::engine::ctx::Ctx;
-use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
+use crate::engine::process::{Conn, ConnEvent, Port, Slot, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// A caller that holds or waits for the connection's monitor, its request not sent yet.
@@ -46,6 +46,13 @@ struct Reader {
     due: Monotonic,
     /// The peer ended the connection while nobody was reading.
     ended: Option<LocalFailure>,
+}
+
+impl Reader {
+    #[inline]
+    fn wakes_by(&self, deadline: Monotonic) -> bool {
+        self.timer != Timer::NONE && self.due <= deadline
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -109,6 +116,7 @@ impl<P: RpcInterface> Connection<P> {
     }
 
     /// A caller arrives.
+    #[inline(always)]
     pub(super) fn add(
         &mut self,
         client: ClientId,
@@ -132,15 +140,10 @@ impl<P: RpcInterface> Connection<P> {
                 ctx.cancel(timer);
                 Step::Ended { failure, calls: vec![attempt.call] }
             }
-            State::Open(reader) => {
-                let reader = if self.open.is_empty() {
-                    let since = ctx.now().monotonic;
-                    Reader { since, silent: SimDuration::ZERO, ..reader }
-                } else {
-                    reader
-                };
+            State::Open(_) => {
+                let was_idle = self.open.is_empty();
                 self.send(caller, ctx);
-                self.watch(reader, ctx);
+                self.read_on(was_idle, ctx);
                 Step::Goes
             }
         }
@@ -181,12 +184,9 @@ impl<P: RpcInterface> Connection<P> {
         }
     }
 
-    pub(super) fn on_event(
-        &mut self,
-        event: ConnEvent,
-        completions: &mut VecDeque<Completion<P>>,
-        ctx: &mut Ctx<'_>,
-    ) -> Step {
+    /// All but a message.
+    #[inline(never)]
+    pub(super) fn on_event(&mut self, event: ConnEvent, ctx: &mut Ctx<'_>) -> Step {
         match (self.state, event) {
             (State::Connecting { timer, .. }, ConnEvent::Connected) => {
                 ctx.cancel(timer);
@@ -215,10 +215,6 @@ impl<P: RpcInterface> Connection<P> {
                 State::Connecting { .. },
                 ConnEvent::Refused | ConnEvent::Reset | ConnEvent::Closed,
             ) => self.attempt_failed(LocalFailure::ConnectRefused, ctx),
-            (State::Open(reader), ConnEvent::Message(slot)) => {
-                self.on_message(reader, ctx.take::<P>(slot), completions, ctx);
-                Step::Goes
-            }
             (State::Open(reader), ConnEvent::Closed) => self.ended(reader, LocalFailure::Eof, ctx),
             (State::Open(reader), ConnEvent::Reset) => self.ended(reader, LocalFailure::Reset, ctx),
             (State::Open(reader), ConnEvent::TimedOut | ConnEvent::Unreachable) => {
@@ -226,8 +222,8 @@ impl<P: RpcInterface> Connection<P> {
             }
             (State::Open(_), ConnEvent::Drained) => Step::Goes,
             (State::New, _)
-            | (_, ConnEvent::Accepted { .. })
-            | (State::Connecting { .. }, ConnEvent::Message(_) | ConnEvent::Drained)
+            | (_, ConnEvent::Accepted { .. } | ConnEvent::Message(_))
+            | (State::Connecting { .. }, ConnEvent::Drained)
             | (State::Open(_), ConnEvent::Connected | ConnEvent::Refused) => {
                 unreachable!("{event:?} on a connection that is not in that state")
             }
@@ -258,6 +254,7 @@ impl<P: RpcInterface> Connection<P> {
     }
 
     /// `setupConnection`: one attempt. The counters of time-outs and of failures are separate.
+    #[cold]
     fn connect(&mut self, timeouts: u32, failures: u32, ctx: &mut Ctx<'_>) {
         let server = self.key.server;
         self.conn = Some(ctx.connect::<P>(server.process, Port(server.port)));
@@ -290,6 +287,7 @@ impl<P: RpcInterface> Connection<P> {
         Step::Ended { failure, calls: vec![head.attempt.call] }
     }
 
+    #[inline(always)]
     fn send(&mut self, caller: Caller<P>, ctx: &mut Ctx<'_>) {
         let Caller { client, attempt, state_id, request } = caller;
         let conn = self.conn.expect("an open connection has a socket");
@@ -297,19 +295,21 @@ impl<P: RpcInterface> Connection<P> {
         self.open.push_back(Open { call: attempt.call, abandoned: false });
     }
 
-    fn on_message(
+    #[inline]
+    pub(super) fn on_message(
         &mut self,
-        reader: Reader,
-        message: Rpc<P>,
+        slot: Slot,
         completions: &mut VecDeque<Completion<P>>,
         ctx: &mut Ctx<'_>,
     ) {
-        let Rpc::Response { call, state_id, result } = message else {
+        let Rpc::Response { call, state_id, result } = ctx.take::<P>(slot) else {
             unreachable!("servers only answer")
         };
-        if let Some(place) = self.open.iter().position(|open| open.call == call)
-            && self.open.remove(place).is_some_and(|open| !open.abandoned)
-        {
+        let open = self.open.pop_front_if(|open| open.call == call).or_else(|| {
+            std::hint::cold_path();
+            self.open.remove(self.open.iter().position(|open| open.call == call)?)
+        });
+        if open.is_some_and(|open| !open.abandoned) {
             let outcome = match result {
                 Ok(response) => CallOutcome::Reply(response),
                 Err(exception) => CallOutcome::Remote(exception),
@@ -317,8 +317,21 @@ impl<P: RpcInterface> Connection<P> {
             let server = self.key.server.process;
             completions.push_back(Completion { call, server, state_id, outcome });
         }
-        let since = ctx.now().monotonic;
-        self.watch(Reader { since, silent: SimDuration::ZERO, ..reader }, ctx);
+        self.read_on(true, ctx);
+    }
+
+    /// The reader goes on waiting, or begins `anew`.
+    #[inline(always)]
+    fn read_on(&mut self, anew: bool, ctx: &mut Ctx<'_>) {
+        let patience = self.patience();
+        let State::Open(reader) = &mut self.state else { unreachable!("it is not open") };
+        if anew {
+            (reader.since, reader.silent) = (ctx.now().monotonic, SimDuration::ZERO);
+        }
+        if self.each_round || patience.is_some_and(|span| !reader.wakes_by(reader.since + span)) {
+            let reader = *reader;
+            self.watch(reader, ctx);
+        }
     }
 
     /// The peer, or the kernel, ended an open connection.
@@ -339,25 +352,29 @@ impl<P: RpcInterface> Connection<P> {
 
     /// When the reader acts next, if nothing happens before; none: never.
     fn deadline(&self, reader: Reader) -> Option<Monotonic> {
+        self.patience().map(|span| reader.since + span)
+    }
+
+    #[inline]
+    fn patience(&self) -> Option<SimDuration> {
         let policy = &self.key.policy;
         let span = if self.open.is_empty() {
             policy.max_idle
         } else {
             given_up_after(policy.socket_timeout())
         };
-        (!span.is_zero() || self.open.is_empty()).then(|| reader.since + span)
+        (!span.is_zero() || self.open.is_empty()).then_some(span)
     }
 
     /// Keeps a timer that goes off no later than the deadline; each round puts its own off.
+    #[inline(never)]
     fn watch(&mut self, mut reader: Reader, ctx: &mut Ctx<'_>) {
-        if let Some(deadline) = self.deadline(reader) {
-            let armed = reader.timer != Timer::NONE && reader.due <= deadline;
-            if !armed || self.each_round {
-                ctx.cancel(reader.timer);
-                let span = deadline.since(ctx.now().monotonic);
-                reader.timer = self.arm(span, TimerKind::Read, ctx);
-                reader.due = deadline;
-            }
+        if let Some(deadline) = self.deadline(reader)
+            && (self.each_round || !reader.wakes_by(deadline))
+        {
+            ctx.cancel(reader.timer);
+            reader.timer = self.arm(deadline.since(ctx.now().monotonic), TimerKind::Read, ctx);
+            reader.due = deadline;
         }
         self.state = State::Open(reader);
     }

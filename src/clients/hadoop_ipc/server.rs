@@ -89,7 +89,13 @@ impl<P: RpcInterface> IpcServer<P> {
 
     /// A connection's input. False: it is none of this server's, or no longer: its owner discards a
     /// message that nobody takes.
+    #[inline(always)] // a daemon asks all its ports
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
+        let is_foreign = matches!(event, ConnEvent::Message(slot) if !ctx.is::<P>(slot));
+        !is_foreign && self.on_event(conn, event, ctx)
+    }
+
+    fn on_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         match event {
             ConnEvent::Accepted { port, from } => {
                 let mine = port == self.port;
@@ -122,6 +128,7 @@ impl<P: RpcInterface> IpcServer<P> {
     }
 
     /// A call waits for a handler; again, if one has put it off.
+    #[inline(always)]
     pub fn enqueue(&mut self, call: Incoming<P>, ctx: &mut Ctx<'_>) {
         let number = self.queue.push(call);
         ctx.acquire(self.handlers, Tag::with(self.granted_tag, number));
@@ -129,6 +136,7 @@ impl<P: RpcInterface> IpcServer<P> {
 
     /// A handler is free. None: the tag is not this server's, or the caller is gone and the handler
     /// skipped the call and has been freed.
+    #[inline(always)]
     pub fn on_granted(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> Option<Incoming<P>> {
         if tag.kind != self.granted_tag {
             return None;

@@ -23,18 +23,25 @@ impl<T> Default for Waiting<T> {
 
 impl<T> Waiting<T> {
     /// Its number.
+    #[inline(always)]
     pub fn push(&mut self, thing: T) -> u64 {
         self.things.push_back(Some(thing));
         self.gone + self.things.len() as u64
     }
 
     /// Takes the thing of that number. `None`: it has left.
+    #[inline(always)]
     pub fn take(&mut self, number: u64) -> Option<T> {
         let place = usize::try_from(number.checked_sub(self.gone + 1)?).ok()?;
         if place == 0 && self.things.len() == 1 {
             self.gone += 1;
             return self.things.pop_back()?; // as a rule nothing else waits
         }
+        self.take_among_others(place)
+    }
+
+    #[inline(never)]
+    fn take_among_others(&mut self, place: usize) -> Option<T> {
         let thing = self.things.get_mut(place)?.take();
         while let Some(None) = self.things.front() {
             self.things.pop_front();

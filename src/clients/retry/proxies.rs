@@ -34,7 +34,8 @@ impl Servers {
 
     /// Their numbers, ascending.
     pub fn iter(self) -> impl Iterator<Item = usize> {
-        (0..Servers::MAX).filter(move |server| self.0 >> server & 1 == 1)
+        let rests = std::iter::successors(Some(self.0), |rest| Some(rest & rest.wrapping_sub(1)));
+        rests.take_while(|rest| *rest != 0).map(|rest| rest.trailing_zeros() as usize)
     }
 }
 

@@ -29,7 +29,9 @@ impl Ctx<'_> {
         let found = self.listener(port);
         if let Some(process) = found {
             self.core.kill_process(process);
-            self.dead |= process == self.me;
+            if process == self.me {
+                self.ends();
+            }
         }
         found.is_some()
     }
@@ -38,7 +40,9 @@ impl Ctx<'_> {
     pub fn cut_power(&mut self, process: ProcessId) {
         let host = self.core.processes[process.index()].host;
         self.core.lose_power(host);
-        self.dead |= host == self.host();
+        if host == self.host() {
+            self.ends();
+        }
     }
 
     /// For agents: starts a process of this host that is not running.
@@ -48,5 +52,36 @@ impl Ctx<'_> {
         if state.host == self.host() && !state.alive {
             self.core.schedule(self.core.now, Event::Start { process });
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::engine::net::LinkClasses;
+    use crate::engine::note::Note;
+    use crate::engine::time::{SimDuration, SimTime};
+    use crate::engine::{Ctx, HostOptions, Input, Process, ProcessOptions, Tag, Timer, World};
+
+    #[derive(Clone)]
+    struct Careless;
+
+    impl Process for Careless {
+        fn step(&mut self, _: Input, ctx: &mut Ctx<'_>) {
+            ctx.cut_power(ctx.me());
+            ctx.note(Note::default());
+            assert_eq!(ctx.arm(SimDuration::ZERO, Tag::new(0)), Timer::NONE);
+        }
+    }
+
+    #[test]
+    fn who_cuts_his_own_power_does_nothing_more() {
+        let mut world = World::new(7, LinkClasses::default());
+        let site = world.add_site("lab");
+        let rack = world.add_rack("r1", site);
+        let host = world.add_host("h1", rack, HostOptions::default());
+        let agent = ProcessOptions { agent: true, ..ProcessOptions::default() };
+        world.add_process("manager", host, agent, Box::new(Careless));
+        world.advance(SimTime::START);
+        assert_eq!((world.events(), world.drain_notes().count()), (1, 0));
     }
 }

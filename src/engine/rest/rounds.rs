@@ -71,14 +71,22 @@ impl Rounds {
         self.all.is_empty()
     }
 
-    pub(super) const fn any_rests(&self) -> bool {
-        self.resting != 0
+    /// Whether one rests in which a process takes part, or any.
+    #[inline]
+    pub(super) fn any_rests(&self, process: Option<ProcessId>) -> bool {
+        let rests = |round: &Round| round.rests_since.is_some();
+        self.resting != 0 && process.is_none_or(|process| self.of(process).any(rests))
     }
 
-    /// Whether a process takes part in none.
     #[inline]
-    pub(super) fn are_without(&self, process: ProcessId) -> bool {
-        self.of_process[process.index()].is_empty()
+    fn of(&self, process: ProcessId) -> impl Iterator<Item = &Round> {
+        self.of_process[process.index()].iter().map(|number| &self.all[*number as usize])
+    }
+
+    /// Whether none in which a process takes part rests, or counts its events.
+    #[inline]
+    pub(super) fn overlook(&self, process: ProcessId) -> bool {
+        self.of(process).all(|round| round.events.is_none() && round.rests_since.is_none())
     }
 
     /// The n-th round of a process, or of all.

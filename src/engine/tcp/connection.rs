@@ -5,8 +5,9 @@
 //! Modelled on: -
 
 use std::collections::VecDeque;
+use std::mem::offset_of;
 
-use crate::engine::dice::Noise;
+use crate::engine::dice::{Noise, Words};
 use crate::engine::distributions::Latency;
 use crate::engine::event::Segment;
 use crate::engine::event_list::Handle;
@@ -23,16 +24,18 @@ pub(super) const RTO_MIN: SimDuration = SimDuration::from_millis(200);
 #[derive(Clone, Default)]
 pub(super) struct Stream {
     /// How long the next message takes: drawn before anybody waits for it. Zero: not yet.
-    next: SimDuration,
-    pub(super) last_arrival: SimTime,
-    pub(super) waiting: Option<Box<Waiting>>,
+    next_ns: u32,
     pub(super) sent: u32,
+    pub(super) last_arrival: SimTime,
     pub(super) link: u16,
+    /// `false`: there is no `waiting`.
+    pub(super) may_wait: bool,
     /// The kernel that sends it lost power: nothing of it will be sent again.
     pub(super) gone: bool,
     /// It begins or ends at an address that the host there does not have (any more).
     pub(super) stray: bool,
     pub(super) noise: Noise,
+    pub(super) waiting: Option<Box<Waiting>>,
 }
 
 /// What waits on a stream: for the path, or for a peer that does not read.
@@ -53,12 +56,31 @@ impl Stream {
     }
 
     /// Numbers a message, and draws how long it takes.
-    #[inline(always)]
     pub(super) fn latency(&mut self, link: &LinkOptions) -> SimDuration {
-        let latency = if self.next.is_zero() { self.draw_late(link) } else { self.next };
+        let latency = if self.next_ns == 0 { self.draw_anyhow(link) } else { self.next() };
+        self.number(link);
+        latency
+    }
+
+    /// Whether the next message waits for nothing, not even for its draw.
+    #[inline(always)]
+    pub(super) const fn is_ready(&self) -> bool {
+        !self.may_wait && self.next_ns != 0
+    }
+
+    /// How long the next message takes, if the stream is ready.
+    #[inline(always)]
+    pub(super) fn next(&self) -> SimDuration {
+        SimDuration::from_nanos(self.next_ns.into())
+    }
+
+    /// Numbers a message, and draws for the one behind it. What may be lost, or takes seconds, is
+    /// drawn when it is sent.
+    #[inline(always)]
+    pub(super) fn number(&mut self, link: &LinkOptions) {
         self.sent = self.sent.wrapping_add(1);
-        self.next = self.draw(link);
-        if !link.loss.is_zero() && self.loses_last(link) { latency + RTO_MIN } else { latency }
+        let next = if link.loss.is_zero() { self.draw(link) } else { SimDuration::ZERO };
+        self.next_ns = next.as_nanos().try_into().unwrap_or(0);
     }
 
     #[inline(always)]
@@ -66,35 +88,37 @@ impl Stream {
         if let Latency::Fixed(span) = link.latency {
             return span;
         }
-        link.latency.of(self.noise.at(u64::from(self.sent.wrapping_add(1))).first())
+        link.latency.of(self.words().first())
     }
 
     #[inline(never)]
-    fn draw_late(&self, link: &LinkOptions) -> SimDuration {
-        self.draw(link)
+    fn draw_anyhow(&self, link: &LinkOptions) -> SimDuration {
+        let words = self.words();
+        let latency = link.latency.of(words.first());
+        if link.loss.hits(words.second()) { latency + RTO_MIN } else { latency }
     }
 
-    #[cold]
-    #[inline(never)]
-    fn loses_last(&self, link: &LinkOptions) -> bool {
-        link.loss.hits(self.noise.at(u64::from(self.sent)).second())
+    /// Of the next message.
+    #[inline(always)]
+    fn words(&self) -> Words {
+        self.noise.at(u64::from(self.sent.wrapping_add(1)))
     }
 
     /// Numbers so many messages that are not sent.
     #[inline]
     pub(super) fn skip(&mut self, count: u32) {
         self.sent = self.sent.wrapping_add(count);
-        self.next = SimDuration::ZERO;
+        self.next_ns = 0;
     }
 
     /// Draws anew from now on.
     pub(super) fn rekey(&mut self, noise: Noise) {
-        (self.noise, self.next) = (noise, SimDuration::ZERO);
+        (self.noise, self.next_ns) = (noise, 0);
     }
 
     /// Goes over another link from now on.
     pub(super) fn reroute(&mut self, link: u16) {
-        (self.link, self.next) = (link, SimDuration::ZERO);
+        (self.link, self.next_ns) = (link, 0);
     }
 
     #[inline]
@@ -103,6 +127,7 @@ impl Stream {
     }
 
     pub(super) fn waiting(&mut self) -> &mut Waiting {
+        self.may_wait = true;
         self.waiting.get_or_insert_default()
     }
 
@@ -122,7 +147,7 @@ impl Stream {
                 && waiting.retransmit.is_none()
                 && waiting.give_up.is_none()
         }) {
-            self.waiting = None;
+            (self.waiting, self.may_wait) = (None, false);
         }
     }
 }
@@ -170,3 +195,4 @@ impl Connection {
 }
 
 const _: () = assert!(size_of::<Connection>() == 128);
+const _: () = assert!(offset_of!(Connection, streams) + offset_of!(Stream, waiting) == 64);

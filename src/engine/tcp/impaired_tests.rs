@@ -409,7 +409,7 @@ fn who_lies_in_wait_tells_of_the_first_that_it_catches() {
 
 #[test]
 fn clocks_that_drift_are_steady_when_the_drift_changes() {
-    let mut clock = crate::engine::core::Clock::default();
+    let mut clock = crate::engine::clock::Clock::default();
     let at = |s| SimTime::START + SimDuration::from_secs(s);
     clock.drift(at(100), 100_000);
     let ms = |now| clock.read(now, true).monotonic.as_nanos() / 1_000_000;

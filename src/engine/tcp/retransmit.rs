@@ -63,7 +63,7 @@ impl Core {
         let span = if connection.open[side] || is_kept { GIVE_UP_AFTER } else { FORGOTTEN_AFTER };
         let waiting = connection.streams[side].waiting();
         let (at, planned) = ((waiting.since + span).max(self.now), waiting.give_up.take());
-        if planned.is_none_or(|handle| self.list.cancel(handle).is_none()) {
+        if planned.is_none_or(|handle| !self.list.cancel(handle)) {
             self.conns[slot].pending += 1;
         }
         let handle = self.schedule(at, Event::GiveUp { end: end_of(slot, side) });
@@ -170,7 +170,7 @@ impl Core {
         self.stalled.retain(|stalled| *stalled != end);
         let Some(waiting) = &mut self.conns[slot].streams[side].waiting else { return };
         for handle in [waiting.retransmit.take(), waiting.give_up.take()].into_iter().flatten() {
-            if self.list.cancel(handle).is_some() {
+            if self.list.cancel(handle) {
                 self.conns[slot].pending -= 1;
             }
         }

@@ -28,7 +28,7 @@ impl Core {
         let stream = &connection.streams[other(side)];
         // A director bars only the client's stream, and with it the acknowledgements of the other.
         let is_stray = stream.stray || connection.streams[0].stray;
-        if is_stray || stream.waiting.is_some() || !connection.open[side] {
+        if is_stray || stream.may_wait || !connection.open[side] {
             return None;
         }
         connection.pending -= 1;
@@ -38,8 +38,64 @@ impl Core {
         Some((processes[side], input, processes[other(side)].0))
     }
 
+    /// Sends a message of so many bytes, which waited for the event `gate`. What
+    /// [`Core::transmit`] comes to for most is done here.
     #[inline(never)]
-    pub(in crate::engine) fn send(&mut self, conn: Conn, message: Slot, gate: EventId) {
+    pub(in crate::engine) fn send(&mut self, conn: Conn, message: Slot, bytes: u32, gate: EventId) {
+        if !self.is_plain(conn, message) {
+            std::hint::cold_path();
+            return self.send_anyhow(conn, message, gate);
+        }
+        let (slot, from) = split(conn.end);
+        let gate = gate.max(self.led_by(slot)).0 as u32; // EVENTS_PER_RUN_MAX fits
+        let link = self.conns[slot].streams[from].link;
+        if self.net.link(link).bandwidth_bytes_s != 0 {
+            return self.leave_in_turn(conn.end, message.index, gate, bytes);
+        }
+        self.leave(conn.end, message.index, gate, self.now);
+    }
+
+    #[inline(never)]
+    fn leave_in_turn(&mut self, end: u32, index: u32, gate: u32, bytes: u32) {
+        let left = self.queue_for_wire(split(end), bytes);
+        self.leave(end, index, gate, left);
+    }
+
+    #[inline(always)]
+    fn leave(&mut self, end: u32, index: u32, gate: u32, left: SimTime) {
+        let (slot, from) = split(end);
+        let connection = &mut self.conns[slot];
+        let link = self.net.link(connection.streams[from].link);
+        let at = connection.depart(from, left + connection.streams[from].next());
+        let stream = &mut connection.streams[from];
+        stream.number(link);
+        let sequence = stream.sent;
+        let segment = || Segment { gate, index, sequence, kind: Kind::Data };
+        self.schedule_in_place(at, || Event::Segment { end: end ^ 1, segment: segment() });
+    }
+
+    /// Whether nobody watches a message, and nothing is in its way.
+    #[inline(always)]
+    fn is_plain(&self, conn: Conn, message: Slot) -> bool {
+        let (slot, side) = (conn.slot(), conn.side());
+        let Some(connection) = self.conns.get(slot) else { return false };
+        connection.generation == conn.generation
+            && connection.open[side]
+            && connection.interface == message.interface
+            && connection.established
+            && connection.streams[side].is_ready()
+            && !self.watches_messages()
+            && (self.net.disturbances == 0 || self.is_spared(slot))
+    }
+
+    #[inline(always)]
+    fn watches_messages(&self) -> bool {
+        self.census.is_some() || self.letters.is_some() || !self.interceptions.is_empty()
+    }
+
+    /// Also where somebody counts messages or lies in wait for one.
+    #[inline(never)]
+    fn send_anyhow(&mut self, conn: Conn, message: Slot, gate: EventId) {
         let (slot, side) = (conn.slot(), conn.side());
         let live = self
             .conns
@@ -47,18 +103,6 @@ impl Core {
             .filter(|connection| connection.generation == conn.generation && connection.open[side]);
         let Some(connection) = live else { return self.slabs.discard(message) };
         assert!(connection.interface == message.interface, "a connection speaks one interface");
-        let watched = self.census.is_some() || self.letters.is_some();
-        if watched || !self.interceptions.is_empty() {
-            return self.send_watched(conn, message, gate);
-        }
-        let gate = gate.max(self.led_by(slot));
-        self.transmit_in_place((slot, side), Kind::Data, message.index, gate);
-    }
-
-    /// The same where somebody counts messages or lies in wait for one.
-    #[inline(never)]
-    fn send_watched(&mut self, conn: Conn, message: Slot, gate: EventId) {
-        let (slot, side) = (conn.slot(), conn.side());
         let pair = (self.process_at(conn.end), self.process_at(conn.peer().end));
         self.register(conn, pair, message);
         let (what, tell) = ((message, &self.slabs), (self.now, &mut self.hits));
@@ -89,7 +133,7 @@ impl Core {
         }
     }
 
-    /// Somebody counts messages, or keeps them.
+    /// For whoever counts messages, or keeps them.
     fn register(&mut self, conn: Conn, pair: (ProcessId, ProcessId), message: Slot) {
         if let Some(census) = &mut self.census {
             let (kind, bytes) = (self.slabs.kind(message), self.slabs.bytes(message));
@@ -102,11 +146,6 @@ impl Core {
 
     /// Puts a piece of the stream of `from` on its way.
     pub(super) fn transmit(&mut self, end: (usize, usize), kind: Kind, index: u32, gate: EventId) {
-        self.transmit_in_place(end, kind, index, gate);
-    }
-
-    #[inline(always)]
-    fn transmit_in_place(&mut self, end: (usize, usize), kind: Kind, index: u32, gate: EventId) {
         let (slot, from) = end;
         let connection = &mut self.conns[slot];
         let stream = &mut connection.streams[from];
@@ -115,16 +154,18 @@ impl Core {
         let gate = gate.0 as u32; // EVENTS_PER_RUN_MAX fits
         let sequence = stream.sent;
         let segment = || Segment { gate, index, sequence, kind };
-        let (is_limited, link) = (link.bandwidth_bytes_s != 0, stream.link);
+        let is_limited = link.bandwidth_bytes_s != 0;
         let flows = stream.waiting.is_none() && (connection.established || kind != Kind::Data);
         if !flows || self.net.disturbances != 0 && !self.is_spared(slot) {
             return self.transmit_through(end, segment(), latency);
         }
         let queues = is_limited && kind == Kind::Data;
-        let left = if queues { self.queue_for_wire(end, link, index) } else { self.now };
+        let message = Slot { interface: self.conns[slot].interface, index };
+        let left =
+            if queues { self.queue_for_wire(end, self.slabs.bytes(message)) } else { self.now };
         let at = self.conns[slot].depart(from, left + latency);
         let end = end_of(slot, other(from));
-        self.schedule_in_place(at, Event::Segment { end, segment: segment() });
+        self.schedule(at, Event::Segment { end, segment: segment() });
     }
 
     /// The same, past what may be in its way.
@@ -144,13 +185,13 @@ impl Core {
         }
         let at = self.departure(end, &segment) + latency + self.hindrance(end, segment);
         let at = self.conns[slot].depart(from, at);
-        self.schedule_in_place(at, Event::Segment { end: end_of(slot, other(from)), segment });
+        self.schedule(at, Event::Segment { end: end_of(slot, other(from)), segment });
     }
 
     /// When a message has left its host, over a link that nothing ails.
-    #[inline(never)]
-    fn queue_for_wire(&mut self, (slot, from): (usize, usize), link: u16, index: u32) -> SimTime {
-        let bytes = self.slabs.bytes(Slot { interface: self.conns[slot].interface, index });
+    #[inline(always)]
+    fn queue_for_wire(&mut self, (slot, from): (usize, usize), bytes: u32) -> SimTime {
+        let link = self.conns[slot].streams[from].link;
         self.serialize(link, self.path_of(slot, from), bytes.into())
     }
 

@@ -67,7 +67,8 @@ impl<T: Copy> Positions<T> {
     /// What stands there.
     pub(super) fn get(&self, at: Position) -> Result<Option<T>, Forgotten> {
         let (chunk, place) = place(at);
-        match self.chunks.get(&chunk) {
+        let last = self.chunks.last_key_value().filter(|(last, _)| **last == chunk);
+        match last.map(|(_, entries)| entries).or_else(|| self.chunks.get(&chunk)) {
             Some(entries) => Ok(entries[place]),
             None if chunk < self.forgotten_below => Err(Forgotten),
             None => Ok(None),

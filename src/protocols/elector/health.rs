@@ -8,7 +8,6 @@
 //! which closes no connection that still works, because the controller's proxies share a client.
 
 use crate::engine::time::SimDuration;
-use crate::protocols::Outbox;
 
 /// `HealthMonitor.State`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -120,14 +119,14 @@ impl HealthMonitor {
         }
     }
 
-    /// One input, to be followed by its effects in order.
-    pub fn step(&mut self, input: Input, out: &mut Outbox<Effect>) {
+    /// One input, to be followed by what the monitor does next.
+    pub fn step(&mut self, input: Input) -> Effect {
         let step = std::mem::replace(&mut self.step, Step::Asleep);
         match input {
             Input::Round => {
                 assert!(step == Step::Asleep, "a round starts after the last, found {step:?}");
                 self.step = Step::AskingStatus;
-                out.ask(Effect::GetServiceStatus);
+                Effect::GetServiceStatus
             }
             Input::Status(answer) => {
                 assert!(step == Step::AskingStatus, "no status was asked for in {step:?}");
@@ -135,11 +134,11 @@ impl HealthMonitor {
                     Ok(status) => {
                         self.status = status;
                         self.step = Step::Checking;
-                        out.ask(Effect::MonitorHealth);
+                        Effect::MonitorHealth
                     }
                     // Without a status there is nothing to report after the change.
-                    Err(Failure::HealthCheck) => self.enter(Health::Unhealthy, Step::Asleep, out),
-                    Err(Failure::Transport) => self.lose(out),
+                    Err(Failure::HealthCheck) => self.enter(Health::Unhealthy, Step::Asleep),
+                    Err(Failure::Transport) => self.lose(),
                 }
             }
             Input::Checked(answer) => {
@@ -147,19 +146,19 @@ impl HealthMonitor {
                 match answer {
                     Ok(()) => {
                         self.step = Step::Reporting { healthy: true };
-                        out.ask(Effect::Report(self.status));
+                        Effect::Report(self.status)
                     }
                     Err(Failure::HealthCheck) => {
-                        self.enter(Health::Unhealthy, Step::EnteringUnhealthy, out);
+                        self.enter(Health::Unhealthy, Step::EnteringUnhealthy)
                     }
-                    Err(Failure::Transport) => self.lose(out),
+                    Err(Failure::Transport) => self.lose(),
                 }
             }
             Input::Reported => match step {
                 Step::Reporting { healthy: true } => {
-                    self.enter(Health::Healthy, Step::EnteringHealthy, out);
+                    self.enter(Health::Healthy, Step::EnteringHealthy)
                 }
-                Step::Reporting { healthy: false } => self.sleep(self.pace.check_interval, out),
+                Step::Reporting { healthy: false } => self.sleep(self.pace.check_interval),
                 Step::Asleep
                 | Step::AskingStatus
                 | Step::Checking
@@ -167,41 +166,41 @@ impl HealthMonitor {
                 | Step::EnteringHealthy
                 | Step::EnteringNotResponding => panic!("no report was made in {step:?}"),
             },
-            Input::Entered => self.entered(step, out),
+            Input::Entered => self.entered(step),
         }
     }
 
     /// `enterState`: the controller hears of changes only.
-    fn enter(&mut self, state: Health, step: Step, out: &mut Outbox<Effect>) {
+    fn enter(&mut self, state: Health, step: Step) -> Effect {
         if std::mem::replace(&mut self.state, state) == state {
-            self.entered(step, out);
+            self.entered(step)
         } else {
             self.step = step;
-            out.ask(Effect::Enter(state));
+            Effect::Enter(state)
         }
     }
 
-    fn entered(&mut self, step: Step, out: &mut Outbox<Effect>) {
+    fn entered(&mut self, step: Step) -> Effect {
         match step {
             Step::EnteringUnhealthy => {
                 self.step = Step::Reporting { healthy: false };
-                out.ask(Effect::Report(self.status));
+                Effect::Report(self.status)
             }
-            Step::EnteringNotResponding => self.sleep(self.pace.sleep_after_disconnect, out),
-            Step::EnteringHealthy | Step::Asleep => self.sleep(self.pace.check_interval, out),
+            Step::EnteringNotResponding => self.sleep(self.pace.sleep_after_disconnect),
+            Step::EnteringHealthy | Step::Asleep => self.sleep(self.pace.check_interval),
             Step::AskingStatus | Step::Checking | Step::Reporting { .. } => {
                 panic!("no state was entered in {step:?}")
             }
         }
     }
 
-    fn lose(&mut self, out: &mut Outbox<Effect>) {
-        self.enter(Health::NotResponding, Step::EnteringNotResponding, out);
+    fn lose(&mut self) -> Effect {
+        self.enter(Health::NotResponding, Step::EnteringNotResponding)
     }
 
-    fn sleep(&mut self, span: SimDuration, out: &mut Outbox<Effect>) {
+    fn sleep(&mut self, span: SimDuration) -> Effect {
         self.step = Step::Asleep;
-        out.ask(Effect::Sleep(span));
+        Effect::Sleep(span)
     }
 }
 
@@ -217,11 +216,7 @@ mod tests {
     const LOST_SLEEP: Effect = Effect::Sleep(PACE.sleep_after_disconnect);
 
     fn feed(monitor: &mut HealthMonitor, inputs: &[Input]) -> Vec<Effect> {
-        let mut out = Outbox::default();
-        for input in inputs {
-            monitor.step(*input, &mut out);
-        }
-        out.effects
+        inputs.iter().map(|input| monitor.step(*input)).collect()
     }
 
     const HEALTHY_ROUND: [Input; 4] = [

@@ -154,8 +154,8 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         if self.flushing.is_some() || self.queue.is_empty() {
             return None;
         }
-        let mut batch = Batch { first: self.synced + 1, edits: Vec::new(), bytes: 0 };
-        let mut waiters = Vec::new();
+        let mut batch = Batch { first: self.synced + 1, edits: Vec::with_capacity(1), bytes: 0 };
+        let mut waiters = Vec::with_capacity(1);
         while batch.bytes < capacity {
             match self.queue.pop_front() {
                 Some(Entry::Edit { edit, bytes, waiter }) => {

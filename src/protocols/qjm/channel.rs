@@ -229,28 +229,33 @@ impl<E> Channel<E> {
     }
 
     /// Takes a task into the queue, or fails it at once if too much waits already.
+    #[inline]
     pub fn submit(
         &mut self,
         number: u64,
         task: Task<E>,
         now: Monotonic,
-        events: &mut Vec<Event<E>>,
+        tell: &mut impl FnMut(Event<E>),
     ) {
         let bytes = task.bytes();
         if 0 < self.queued_bytes && self.queue_limit_bytes < self.queued_bytes + bytes {
-            return events.push(Event::Ended { number, result: Err(Failure::TooFarBehind) });
+            return tell(Event::Ended { number, result: Err(Failure::TooFarBehind) });
         }
         self.queued_bytes += bytes;
+        if self.is_idle() && !self.out_of_sync {
+            return self.run(number, task, tell);
+        }
         self.queue.push_back((number, task));
-        self.run_next(now, events);
+        self.run_next(now, tell);
     }
 
     /// The request under way is over.
+    #[inline]
     pub fn ended(
         &mut self,
         result: Result<Answer<E>, Failure>,
         now: Monotonic,
-        events: &mut Vec<Event<E>>,
+        tell: &mut impl FnMut(Event<E>),
     ) {
         let running = self.running.take().expect("a request that ends was under way");
         let (number, result) = match running {
@@ -270,22 +275,25 @@ impl<E> Channel<E> {
                 (number, Err(result.err().unwrap_or(Failure::Disabled)))
             }
         };
-        events.push(Event::Ended { number, result });
-        self.run_next(now, events);
+        tell(Event::Ended { number, result });
+        if !self.queue.is_empty() {
+            self.run_next(now, tell);
+        }
     }
 
-    fn run_next(&mut self, now: Monotonic, events: &mut Vec<Event<E>>) {
+    #[inline(never)]
+    fn run_next(&mut self, now: Monotonic, tell: &mut impl FnMut(Event<E>)) {
         while self.running.is_none() {
             let Some((number, task)) = self.queue.pop_front() else { return };
             if !(self.out_of_sync && task.needs_sync()) {
-                self.run(number, task, events);
+                self.run(number, task, tell);
             } else if self.heartbeat_is_due(now) {
                 self.running = Some(Running::Heartbeat { number, bytes: task.bytes() });
                 let info = self.request_info();
-                events.push(Event::Send(Call::Heartbeat { info }));
+                tell(Event::Send(Call::Heartbeat { info }));
             } else {
                 self.queued_bytes -= task.bytes();
-                events.push(Event::Ended { number, result: Err(Failure::Disabled) });
+                tell(Event::Ended { number, result: Err(Failure::Disabled) });
             }
         }
     }
@@ -294,7 +302,8 @@ impl<E> Channel<E> {
         self.heartbeat_ended.is_none_or(|ended| HEARTBEAT_INTERVAL < now.since(ended))
     }
 
-    fn run(&mut self, number: u64, task: Task<E>, events: &mut Vec<Event<E>>) {
+    #[inline]
+    fn run(&mut self, number: u64, task: Task<E>, tell: &mut impl FnMut(Event<E>)) {
         self.running = Some(match &task {
             Task::SendEdits { bytes, .. } => Running::Edits { number, bytes: *bytes },
             Task::StartLogSegment { .. } => Running::Start { number },
@@ -331,7 +340,7 @@ impl<E> Channel<E> {
             Task::IsFormatted => Call::IsFormatted,
             Task::Format { namespace } => Call::Format { namespace },
         };
-        events.push(Event::Send(call));
+        tell(Event::Send(call));
     }
 
     /// `createReqInfo`: built when the request leaves, so it carries the newest commit.
@@ -388,14 +397,14 @@ mod tests {
         fn submit(&mut self, number: u64, task: Task<u8>) -> Vec<String> {
             let mut events = Vec::new();
             let now = Monotonic::from_nanos(self.now_ms * 1_000_000);
-            self.channel.submit(number, task, now, &mut events);
+            self.channel.submit(number, task, now, &mut |event| events.push(event));
             self.heard(events)
         }
 
         fn ended(&mut self, result: Result<Answer<u8>, Failure>) -> Vec<String> {
             let mut events = Vec::new();
             let now = Monotonic::from_nanos(self.now_ms * 1_000_000);
-            self.channel.ended(result, now, &mut events);
+            self.channel.ended(result, now, &mut |event| events.push(event));
             self.heard(events)
         }
     }
@@ -459,10 +468,10 @@ mod tests {
             bytes: 1,
         };
         let now = Monotonic::from_nanos(0);
-        stage.channel.submit(1, edits(1), now, &mut events);
-        stage.channel.submit(2, edits(2), now, &mut events);
+        stage.channel.submit(1, edits(1), now, &mut |event| events.push(event));
+        stage.channel.submit(2, edits(2), now, &mut |event| events.push(event));
         stage.channel.set_committed(TxId(1)); // while the second waits
-        stage.channel.ended(YES, now, &mut events);
+        stage.channel.ended(YES, now, &mut |event| events.push(event));
         let infos: Vec<RequestInfo> = events
             .iter()
             .filter_map(|event| match event {

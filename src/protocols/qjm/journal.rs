@@ -83,6 +83,7 @@ pub struct Journal<E> {
 
 impl<E: Clone> Journal<E> {
     /// The journal of a JournalNode that has just started.
+    #[cold]
     pub fn recovered(
         settings: JournalSettings,
         stored: Stored,
@@ -175,6 +176,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// The rest of `checkRequest`: what it admits is consumed even if a later guard refuses.
+    #[inline(always)]
     fn on_fenced(&mut self, info: &RequestInfo, call: Call<E>, out: &mut Outbox<Ask<E>>) {
         if let Some(last) = self.serial.filter(|last| info.serial <= *last) {
             return refuse(Refusal::SerialNotNewer { last }, out);
@@ -270,6 +272,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// `startLogSegment`.
+    #[cold]
     fn on_start(&mut self, info: &RequestInfo, txid: TxId, out: &mut Outbox<Ask<E>>) {
         self.open = None; // an open segment is given up
         match self.admit_start(txid) {
@@ -332,11 +335,12 @@ impl<E: Clone> Journal<E> {
         let waits = needs_sync && self.settings.rules.serves_durable_only;
         self.remember(Some(&batch).filter(|_| !waits));
         self.segments.grow(segment, count);
-        out.ask(Ask::Append { segment, first, edits: Arc::clone(&batch.edits) });
+        let kept = waits.then(|| batch.clone());
+        out.ask(Ask::Append { segment, first, edits: batch.edits });
 
         self.lagging = (!needs_sync).then_some(segment);
         if needs_sync {
-            self.waiting = Some(Waiting::Syncing { last, batch: Some(batch).filter(|_| waits) });
+            self.waiting = Some(Waiting::Syncing { last, batch: kept });
             out.ask(Ask::Sync(segment));
         } else {
             self.written(last, out); // a quorum has it: this copy is catching up
@@ -364,6 +368,7 @@ impl<E: Clone> Journal<E> {
         Ok(Some(open.start))
     }
 
+    #[inline(always)]
     fn written(&mut self, last: TxId, out: &mut Outbox<Ask<E>>) {
         let open = self.open.as_mut().expect("a batch is written to an open segment");
         assert!(open.next <= last, "edits are written in order");
@@ -373,6 +378,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// `finalizeLogSegment`.
+    #[cold]
     fn on_finalize(&mut self, start: TxId, end: TxId, out: &mut Outbox<Ask<E>>) {
         let is_in_progress = matches!(self.segments.at(start), Ok(Some(file)) if file.in_progress);
         if self.settings.rules.finalize_syncs && self.lagging == Some(start) && is_in_progress {
@@ -415,6 +421,7 @@ impl<E: Clone> Journal<E> {
 
     /// `purgeLogsOlderThan`. What an earlier life or a lost writer left open is stale: it is moved
     /// aside, acknowledged edits and all.
+    #[cold]
     fn on_purge(&mut self, min: TxId, out: &mut Outbox<Ask<E>>) {
         let files: Vec<LogFile> = self.segments.iter().collect();
         for file in files {
@@ -449,6 +456,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// `format`: not over a journal that holds another namespace.
+    #[cold]
     fn on_format(&mut self, namespace: u64, out: &mut Outbox<Ask<E>>) {
         if self.namespace.is_some_and(|held| held != namespace) {
             return refuse(Refusal::AlreadyFormatted, out);
@@ -458,6 +466,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// `getEditLogManifest`: each file in progress is scanned for its end.
+    #[cold]
     fn manifest(
         &self,
         since: TxId,
@@ -546,10 +555,12 @@ pub(super) struct Batch<E> {
     bytes: u64,
 }
 
+#[inline(always)]
 pub(super) fn answer<E>(answer: Answer<E>, out: &mut Outbox<Ask<E>>) {
     out.ask(Ask::Answer(Ok(answer)));
 }
 
+#[cold]
 pub(super) fn refuse<E>(refusal: Refusal, out: &mut Outbox<Ask<E>>) {
     out.ask(Ask::Answer(Err(refusal)));
 }

@@ -240,8 +240,6 @@ struct Doing<E> {
 pub struct Writer<E> {
     settings: WriterSettings,
     channels: Vec<Channel<E>>,
-    /// Empty between two calls of a channel: room for what it tells.
-    events: Vec<Event<E>>,
     epoch: Epoch,
     is_active_writer: bool,
     doing: Option<Doing<E>>,
@@ -258,7 +256,6 @@ impl<E: Clone> Writer<E> {
         Writer {
             settings,
             channels,
-            events: Vec::new(),
             epoch: Epoch::NONE,
             is_active_writer: false,
             doing: None,
@@ -334,9 +331,11 @@ impl<E: Clone> Writer<E> {
                 self.submit_all(number, |_| Task::PurgeLogsOlderThan { min }, now, out);
             }
             Input::RpcEnded { logger, result } => {
-                let mut events = std::mem::take(&mut self.events);
-                self.channels[logger.index()].ended(result, now, &mut events);
-                if self.take(logger, events, out) {
+                let mut answered = false;
+                let mut tell =
+                    |event| answered |= Writer::take(&mut self.doing, logger, event, out);
+                self.channels[logger.index()].ended(result, now, &mut tell);
+                if answered {
                     self.look(now, out);
                 }
             }
@@ -394,10 +393,19 @@ impl<E: Clone> Writer<E> {
         out: &mut Outbox<Ask<E>>,
     ) {
         for logger in self.loggers() {
-            let mut events = std::mem::take(&mut self.events);
-            self.channels[logger.index()].submit(number, task(logger), now, &mut events);
-            self.take(logger, events, out);
+            self.submit(logger, (number, task(logger)), now, out);
         }
+    }
+
+    fn submit(
+        &mut self,
+        logger: LoggerId,
+        (number, task): (u64, Task<E>),
+        now: Monotonic,
+        out: &mut Outbox<Ask<E>>,
+    ) {
+        let mut tell = |event| _ = Writer::take(&mut self.doing, logger, event, out);
+        self.channels[logger.index()].submit(number, task, now, &mut tell);
     }
 
     fn loggers(&self) -> impl Iterator<Item = LoggerId> + use<E> {
@@ -405,26 +413,23 @@ impl<E: Clone> Writer<E> {
     }
 
     /// Whether an event was an answer to the operation under way; a late one changes nothing.
+    #[inline(always)]
     fn take(
-        &mut self,
+        doing: &mut Option<Doing<E>>,
         logger: LoggerId,
-        mut events: Vec<Event<E>>,
+        event: Event<E>,
         out: &mut Outbox<Ask<E>>,
     ) -> bool {
-        let mut answered = false;
-        for event in events.drain(..) {
-            match event {
-                Event::Send(call) => out.ask(Ask::Call { logger, call }),
-                Event::Ended { number, result } => {
-                    if let Some(doing) = self.doing.as_mut().filter(|d| d.number == number) {
-                        doing.quorum.answer(logger, result);
-                        answered = true;
-                    }
+        match event {
+            Event::Send(call) => out.ask(Ask::Call { logger, call }),
+            Event::Ended { number, result } => {
+                if let Some(doing) = doing.as_mut().filter(|doing| doing.number == number) {
+                    doing.quorum.answer(logger, result);
+                    return true;
                 }
             }
         }
-        self.events = events;
-        answered
+        false
     }
 
     fn look(&mut self, now: Monotonic, out: &mut Outbox<Ask<E>>) {
@@ -485,6 +490,7 @@ impl<E: Clone> Writer<E> {
     }
 
     /// `createNewUniqueEpoch`, second half: above every promise heard of.
+    #[cold]
     fn propose_epoch(
         &mut self,
         quorum: &QuorumCall<Answer<E>, Failure>,
@@ -507,6 +513,7 @@ impl<E: Clone> Writer<E> {
         self.begin(Stage::NewEpoch { epoch }, task, now, out);
     }
 
+    #[cold]
     fn epoch_established(
         &mut self,
         epoch: Epoch,
@@ -535,6 +542,7 @@ impl<E: Clone> Writer<E> {
     }
 
     /// `recoverUnclosedSegment`, between prepare and accept.
+    #[cold]
     fn decide(
         &mut self,
         asked: TxId,

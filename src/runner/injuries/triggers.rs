@@ -112,6 +112,11 @@ impl Injuries {
         }
     }
 
+    /// Whether a trigger is armed.
+    pub(in crate::runner) fn listens(&self) -> bool {
+        self.states.iter().any(|state| state.armed.is_some())
+    }
+
     /// Roles may have moved: crash points are aimed at whoever answers to their target now.
     pub(in crate::runner) fn aim(&self, world: &mut World, who: &Who<'_>) {
         for state in &self.states {
@@ -146,6 +151,11 @@ impl Injuries {
         }
     }
 
+    /// Whether a fact is of a kind that triggers know.
+    pub(in crate::runner) const fn may_wait_for(fact: &Fact) -> bool {
+        matches!(fact, Fact::RoleClaimed { .. } | Fact::RoleLost { .. } | Fact::Noted { .. })
+    }
+
     /// A fact of the history that a trigger may wait for.
     pub(in crate::runner) fn on_fact(
         &mut self,
@@ -154,9 +164,6 @@ impl Injuries {
         world: &World,
         who: &Who<'_>,
     ) {
-        if !matches!(fact, Fact::RoleClaimed { .. } | Fact::RoleLost { .. } | Fact::Noted { .. }) {
-            return;
-        }
         for index in 0..self.states.len() {
             let Some(armed) = self.states[index].armed else { continue };
             let Some(when) = self.states[index].when(armed.edge) else { continue };

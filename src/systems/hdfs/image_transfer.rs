@@ -97,8 +97,7 @@ impl HttpGet {
     }
 
     fn heard(&mut self, ctx: &mut Ctx<'_>) -> GetStep {
-        ctx.cancel(self.timer);
-        self.timer = ctx.arm(self.silence, self.tag);
+        ctx.rearm(&mut self.timer, self.silence, self.tag);
         GetStep::Goes
     }
 

@@ -85,12 +85,10 @@ impl<I: Interface> Keepalived<I> {
                     ctx.cancel(self.timer);
                 }
                 Effect::WaitForMaster(span) => {
-                    ctx.cancel(self.timer);
-                    self.timer = ctx.arm(span, Tag::new(MASTER_DOWN));
+                    ctx.rearm(&mut self.timer, span, Tag::new(MASTER_DOWN));
                 }
                 Effect::DelayPreemption(span) => {
-                    ctx.cancel(self.preemption);
-                    self.preemption = ctx.arm(span, Tag::new(PREEMPTION));
+                    ctx.rearm(&mut self.preemption, span, Tag::new(PREEMPTION));
                 }
             }
         }

@@ -118,7 +118,8 @@ impl Hosted {
         let before = before.map_or_else(Standing::default, |meta| meta.0.clone());
         ctx.overwrite(cmeta(tablet), Meta(before.with_copied(standing.clone())));
         let lines = log.iter().cloned().map(Logged::Replicate);
-        ctx.append_all::<Logged>(wal(tablet), lines.chain([Logged::Commit(*committed)]).collect());
+        let lines: Vec<_> = lines.chain([Logged::Commit(*committed)]).collect();
+        ctx.append_all(wal(tablet), &lines);
     }
 
     /// `TabletBootstrap`. Gives what had been carried out as well.
@@ -232,8 +233,8 @@ impl Hosted {
             }
             Effect::Save(standing) => ctx.overwrite(cmeta(self.tablet), Meta(standing)),
             Effect::Append(entries) => {
-                let lines = entries.into_iter().map(Logged::Replicate).collect();
-                ctx.append_all::<Logged>(wal(self.tablet), lines);
+                let lines: Vec<_> = entries.into_iter().map(Logged::Replicate).collect();
+                ctx.append_all(wal(self.tablet), &lines);
             }
             Effect::Flush if options.syncs_log => {
                 self.waits_for_disk = true;

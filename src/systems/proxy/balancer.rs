@@ -237,8 +237,7 @@ impl<I: Interface> Balancer<I> {
     fn was_active(&mut self, session: u64, ctx: &mut Ctx<'_>) {
         let Some(idle_max) = self.options.idle_max else { return };
         if let Some(at) = self.sessions.get_mut(&session).filter(|at| at.connected) {
-            ctx.cancel(at.limit);
-            at.limit = ctx.arm(idle_max, Tag::with(IDLE, session));
+            ctx.rearm(&mut at.limit, idle_max, Tag::with(IDLE, session));
         }
     }
 

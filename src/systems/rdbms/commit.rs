@@ -80,7 +80,7 @@ impl Commits {
 pub(super) fn write(batch: &[Transaction], done: u32, ctx: &mut Ctx<'_>) {
     let has = ctx.records::<Transaction>(BINLOG).map_or(0, |log| log.len() as u64);
     let lacking = batch.iter().filter(|transaction| has < transaction.position);
-    ctx.append_all::<Transaction>(BINLOG, lacking.cloned().collect());
+    ctx.append_all::<Transaction>(BINLOG, &lacking.cloned().collect::<Vec<_>>());
     ctx.sync(BINLOG, Tag::new(done));
 }
 

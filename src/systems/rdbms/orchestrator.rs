@@ -112,8 +112,7 @@ impl Orchestrator {
     fn ask(&mut self, at: usize, ctx: &mut Ctx<'_>) {
         let seen = &mut self.seen[at];
         if !std::mem::replace(&mut seen.is_asked, true) {
-            ctx.cancel(seen.timer);
-            seen.timer = ctx.arm(POLL_MAX, Tag::with(LATE, at as u64));
+            ctx.rearm(&mut seen.timer, POLL_MAX, Tag::with(LATE, at as u64));
             self.instances.ask(at, Statement::Status, ctx);
         }
     }

@@ -271,8 +271,7 @@ impl Patroni {
     }
 
     fn ask_servers(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.limit);
-        self.limit = ctx.arm(STATUS_MAX, Tag::new(SERVERS_OVER));
+        ctx.rearm(&mut self.limit, STATUS_MAX, Tag::new(SERVERS_OVER));
         self.asks = Asks::Servers;
         self.servers.clear();
         let is_asked = |server: &&ProcessId| self.leader.is_none() || **server == self.options.own;
@@ -339,8 +338,7 @@ impl Patroni {
             Act::Race => {
                 let (path, mode) = (ZnodePath::from(LEADER), ZnodeMode::EPHEMERAL);
                 let id = self.zk.create(&path, data(self.me().into()), mode, ctx);
-                ctx.cancel(self.limit);
-                self.limit = ctx.arm(self.options.retry_timeout, Tag::new(STORE_OVER));
+                ctx.rearm(&mut self.limit, self.options.retry_timeout, Tag::new(STORE_OVER));
                 self.asks = Asks::Lock(id);
                 return;
             }

@@ -194,7 +194,7 @@ impl Recovery {
     /// All that is there is the backup's, and whoever has another history has an older one.
     fn write(&self, options: &Options, ctx: &mut Ctx<'_>) {
         ctx.truncate(BINLOG, 0);
-        ctx.append_all::<Transaction>(BINLOG, Arc::clone(&self.log));
+        ctx.append_all::<Transaction>(BINLOG, &self.log);
         Standing::restored(self.log.last().map_or(0, |last| last.term), ctx);
         if let Some(address) = options.address.filter(|_| options.address_follows) {
             ctx.take_address(address);

@@ -154,8 +154,7 @@ impl Node {
     }
 
     fn hears(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.replica.silence);
-        self.replica.silence = ctx.arm(self.options.silence_max, Tag::new(SOURCE));
+        ctx.rearm(&mut self.replica.silence, self.options.silence_max, Tag::new(SOURCE));
     }
 
     /// The copy is made; the next one comes in a while, the second at a random phase.
@@ -168,8 +167,7 @@ impl Node {
         let is_first = !std::mem::replace(&mut self.replica.rested, true);
         let word = ctx.dice(FIRST_COPY, u64::from(ctx.starts())).first();
         let pause = if is_first { uniform(SimDuration::ZERO, each, word) } else { each };
-        ctx.cancel(self.replica.silence);
-        self.replica.silence = ctx.arm(pause, Tag::new(SOURCE));
+        ctx.rearm(&mut self.replica.silence, pause, Tag::new(SOURCE));
     }
 
     /// Its source was silent for too long, or is to be asked again.

@@ -58,8 +58,7 @@ impl WayBack {
     pub(super) fn begin(&mut self, ctx: &mut Ctx<'_>) {
         self.stage = Stage::Copies;
         self.seen.fill(None);
-        ctx.cancel(self.limit);
-        self.limit = ctx.arm(PATIENCE, Tag::new(LIMIT));
+        ctx.rearm(&mut self.limit, PATIENCE, Tag::new(LIMIT));
         (0..self.seen.len()).for_each(|at| self.servers.ask(at, Statement::Status, ctx));
     }
 

@@ -82,8 +82,7 @@ impl Process for Monitor {
             Input::Connection(_, ConnEvent::Message(slot)) => {
                 let who = ctx.take::<Words>(slot).who;
                 let deadline = &mut self.deadlines[who as usize];
-                ctx.cancel(*deadline);
-                *deadline = ctx.arm(SILENCE_MAX, Tag::with(DEADLINE, who.into()));
+                ctx.rearm(deadline, SILENCE_MAX, Tag::with(DEADLINE, who.into()));
             }
             Input::Timer(_) => missed(ctx),
             Input::Connection(..)

@@ -240,8 +240,7 @@ impl Node {
                 } else {
                     uniform(SimDuration::ZERO, whole, ctx.dice(FIRST_REPORT, number).first())
                 };
-                ctx.cancel(actor.report);
-                actor.report = ctx.arm(pause, Tag::with(tags::REPORT, number));
+                ctx.rearm(&mut actor.report, pause, Tag::with(tags::REPORT, number));
             }
             (
                 Asked::Events(_) | Asked::Recovered | Asked::Heartbeat | Asked::ExtraReport,

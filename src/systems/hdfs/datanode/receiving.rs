@@ -280,9 +280,11 @@ impl Receiver {
     /// The mirror is alive: it may be silent for as long again.
     fn hears(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(mirror) = &mut self.mirror {
-            ctx.cancel(mirror.silence);
-            mirror.silence =
-                ctx.arm(given_up_after(mirror.patience), Tag::with(tags::MIRROR, self.number));
+            ctx.rearm(
+                &mut mirror.silence,
+                given_up_after(mirror.patience),
+                Tag::with(tags::MIRROR, self.number),
+            );
         }
     }
 }

@@ -96,8 +96,8 @@ impl Replicas {
                 };
                 of.base.iter().map(entry).collect::<Vec<_>>()
             };
-            let all = (0..).zip(&setup.nameservices).flat_map(of_pool).collect();
-            ctx.append_all::<Entry>(FILE, all);
+            let all: Vec<_> = (0..).zip(&setup.nameservices).flat_map(of_pool).collect();
+            ctx.append_all(FILE, &all);
             ctx.sync(FILE, Tag::new(tags::FORMATTED));
         }
         let (mut finished, mut left_open) = (BTreeMap::new(), BTreeMap::new());

@@ -64,6 +64,7 @@ pub(super) struct Held {
 
 impl Held {
     /// `getOrCreateJournal`: reads the storage and looks for its last edit.
+    #[cold]
     pub(super) fn load(setup: &JournalSetup, options: &Options, ctx: &mut Ctx<'_>) -> Held {
         let files = Files(setup.id);
         let mut out = Outbox::default();
@@ -80,13 +81,10 @@ impl Held {
             confirms: None,
             download: None,
             unsynced: Vec::new(),
-            outbox: Outbox::default(),
+            outbox: out,
             writeback: Vec::new(),
         };
-        for ask in out.effects {
-            let answered = held.perform(ask, options, ctx);
-            assert!(answered.is_none(), "nobody called yet");
-        }
+        assert!(held.perform_all(options, ctx).is_none(), "nobody called yet");
         if options.settings.rules.syncs_at_start
             && let Some(latest) = held.journal.segments().latest()
         {
@@ -100,6 +98,7 @@ impl Held {
     }
 
     /// A call has the monitor.
+    #[inline]
     pub(super) fn called(
         &mut self,
         (call, caller): (Call<Edit>, ReplyTo),
@@ -147,6 +146,7 @@ impl Held {
     }
 
     /// There was no room for some of the segment.
+    #[cold]
     fn forget_unwritten(&mut self, start: TxId, ctx: &Ctx<'_>) {
         let file = ctx.records::<Edit>(self.files.in_progress(start));
         let edits = file.map_or(0, |edits| edits.len() as u64);
@@ -202,25 +202,30 @@ impl Held {
     }
 
     /// One step of the call that holds the monitor. Its answer, if it is over.
+    #[inline]
     pub(super) fn advance(
         &mut self,
         input: Input<Edit>,
         options: &Options,
         ctx: &mut Ctx<'_>,
     ) -> Option<Reply<Edit>> {
-        let mut out = std::mem::take(&mut self.outbox);
-        self.journal.step(input, &mut out);
-        for broken in out.broken.drain(..) {
-            ctx.invariant(broken, false);
-        }
-        let mut answered = None;
-        for ask in out.effects.drain(..) {
-            answered = self.perform(ask, options, ctx);
-        }
-        self.outbox = out;
-        answered
+        self.journal.step(input, &mut self.outbox);
+        self.perform_all(options, ctx)
     }
 
+    /// An answer comes last.
+    fn perform_all(&mut self, options: &Options, ctx: &mut Ctx<'_>) -> Option<Reply<Edit>> {
+        self.outbox.turn_over(|broken| ctx.invariant(broken, false));
+        loop {
+            let ask = self.outbox.effects.pop()?;
+            if let Some(reply) = self.perform(ask, options, ctx) {
+                assert!(self.outbox.effects.is_empty(), "a call ends with its answer");
+                return Some(reply);
+            }
+        }
+    }
+
+    #[inline(always)]
     fn perform(
         &mut self,
         ask: Ask<Edit>,
@@ -235,7 +240,7 @@ impl Held {
             Ask::Append { segment, first, edits } => {
                 let placed = edits.iter().zip(first.0..).all(|(edit, txid)| edit.txid == txid);
                 ctx.invariant("model/qjm-edits-at-their-place", placed);
-                ctx.append_all(files.in_progress(segment), Arc::clone(&edits));
+                ctx.append_all(files.in_progress(segment), &edits);
                 self.unsynced.push(Unsynced { edits, term: self.journal.last_writer() });
             }
             Ask::MoveAside(start) => ctx.remove(files.in_progress(start)),
@@ -304,6 +309,7 @@ impl Held {
     }
 
     /// The decided segment replaces what was written here.
+    #[cold]
     fn take_download(&mut self, start: TxId, epoch: Epoch, ctx: &mut Ctx<'_>) {
         let (download, log) = (self.files.download(start, epoch), self.files.in_progress(start));
         let before = ctx.records::<Edit>(log).map_or(0, |edits| edits.len());

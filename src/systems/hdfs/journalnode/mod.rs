@@ -81,6 +81,7 @@ impl JournalNode {
 
     /// Before the first start an operator formatted the journals that say so. Before a later one
     /// he may give those that have lost their files a copy of `VERSION`.
+    #[cold]
     fn on_started(&self, ctx: &mut Ctx<'_>) {
         for journal in &self.setup.journals {
             let Some(namespace) = journal.formatted_for else { continue };
@@ -136,6 +137,7 @@ fn journal_of(tag: Tag) -> JournalId {
 }
 
 impl Node {
+    #[cold]
     fn open(setup: Arc<JournalNodeSetup>, options: Arc<Options>, ctx: &mut Ctx<'_>) -> Node {
         let handlers: Resource = ctx.pool("journalnode rpc handlers", options.handlers);
         let port = (Port(JOURNAL_RPC_PORT), options.backlog);
@@ -183,6 +185,7 @@ impl Node {
     }
 
     /// `getOrCreateJournal`: a journal is read when it is first asked for; its syncer begins then.
+    #[cold]
     fn load(&mut self, id: JournalId, ctx: &mut Ctx<'_>) -> Option<&mut Held> {
         if !self.journals.contains_key(&id) {
             let setup = self.setup.journals.iter().find(|journal| journal.id == id)?;
@@ -198,11 +201,11 @@ impl Node {
     fn on_call(&mut self, incoming: Incoming<QJournal>, ctx: &mut Ctx<'_>) {
         let id = incoming.request.journal;
         let reply_to = incoming.reply_to;
-        let Some(held) = self.load(id, ctx) else {
+        let loaded = self.journals.get(&id).map(|held| held.monitor);
+        let Some(monitor) = loaded.or_else(|| Some(self.load(id, ctx)?.monitor)) else {
             self.server.reply(reply_to, Ok(Err(Refusal::NotFormatted)), ctx);
             return self.server.free_handler(ctx);
         };
-        let monitor = held.monitor;
         let often = matches!(
             incoming.request.call,
             Call::Journal { .. }
@@ -225,8 +228,14 @@ impl Node {
         self.answer(id, answered, ctx);
     }
 
+    #[inline(always)]
     fn answer(&mut self, id: JournalId, answered: Option<Reply<Edit>>, ctx: &mut Ctx<'_>) {
-        let Some(reply) = answered else { return };
+        if let Some(reply) = answered {
+            self.reply(id, reply, ctx);
+        }
+    }
+
+    fn reply(&mut self, id: JournalId, reply: Reply<Edit>, ctx: &mut Ctx<'_>) {
         let held = self.journals.get_mut(&id).expect("its journal is loaded");
         let caller = held.caller.take().expect("a call holds the monitor");
         self.server.reply(caller, Ok(reply), ctx);
@@ -252,6 +261,7 @@ impl Node {
         self.answer(id, answered, ctx);
     }
 
+    #[cold]
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
             HTTP_THROTTLE => self.http.on_pause_over(tag.arg, ctx),
@@ -280,6 +290,7 @@ impl Node {
 
     // HTTP.
 
+    #[cold]
     fn serve_segment(&mut self, conn: Conn, wanted: WantedSegment, ctx: &mut Ctx<'_>) {
         let WantedSegment { journal, start, in_progress_ok } = wanted;
         let found = self.load(journal, ctx).and_then(|held| {
@@ -297,6 +308,7 @@ impl Node {
         self.http.answer(conn, edits, ctx);
     }
 
+    #[cold]
     fn on_fetch_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
         let ids: Vec<JournalId> = self.journals.keys().copied().collect();
         for id in ids {
@@ -335,6 +347,7 @@ impl Node {
 
     // The syncer.
 
+    #[cold]
     fn begin_sync_round(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
         if self.options.sync_interval.is_none() {
             return;
@@ -350,6 +363,7 @@ impl Node {
         held.syncer.round = Round::Listing { call };
     }
 
+    #[cold]
     fn end_sync_round(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
         let held = self.journals.get_mut(&id).expect("its journal is loaded");
         held.syncer.round = Round::Asleep;
@@ -376,6 +390,7 @@ impl Node {
         }
     }
 
+    #[cold]
     fn on_peer_manifest(&mut self, id: JournalId, manifest: &Manifest, ctx: &mut Ctx<'_>) {
         let held = self.journals.get_mut(&id).expect("its journal is loaded");
         match held.journal.segments().manifest(TxId(0), false, held.journal.highest()) {
@@ -397,6 +412,7 @@ impl Node {
         }
     }
 
+    #[cold]
     fn on_sync_stored(&mut self, id: JournalId, ok: bool, ctx: &mut Ctx<'_>) {
         if !ok {
             return self.end_sync_round(id, ctx);
@@ -406,6 +422,7 @@ impl Node {
     }
 
     /// `moveTmpSegmentToCurrent`, under the journal's monitor.
+    #[cold]
     fn on_sync_monitor(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
         let held = self.journals.get_mut(&id).expect("its journal is loaded");
         let Round::Moving { segment } = held.syncer.round else {

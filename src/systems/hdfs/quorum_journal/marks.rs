@@ -4,6 +4,7 @@
 //! Never here: when they are passed.
 //! Modelled on: the log lines of `QuorumJournalManager.java`.
 
+use crate::engine::process::Mark;
 use crate::protocols::qjm::writer::Step;
 use crate::systems::registry::{MarkSpec, NoteSpec};
 
@@ -48,18 +49,18 @@ pub const MARKS: &[MarkSpec] = &[
 ];
 
 /// The mark of a step.
-pub(super) const fn of(step: Step) -> MarkSpec {
+pub(super) const fn of(step: Step) -> Mark {
     match step {
-        Step::StateAsked => STATE_ASKED,
-        Step::NewEpochSent => NEW_EPOCH_SENT,
-        Step::EpochEstablished => EPOCH_ESTABLISHED,
-        Step::PrepareSent => PREPARE_SENT,
-        Step::AcceptSent => ACCEPT_SENT,
-        Step::RecoveryFinalizeSent => RECOVERY_FINALIZE_SENT,
-        Step::Recovered => RECOVERED,
-        Step::StartSent => START_SENT,
-        Step::EditsSent => EDITS_SENT,
-        Step::FinalizeSent => FINALIZE_SENT,
+        Step::StateAsked => const { STATE_ASKED.mark() },
+        Step::NewEpochSent => const { NEW_EPOCH_SENT.mark() },
+        Step::EpochEstablished => const { EPOCH_ESTABLISHED.mark() },
+        Step::PrepareSent => const { PREPARE_SENT.mark() },
+        Step::AcceptSent => const { ACCEPT_SENT.mark() },
+        Step::RecoveryFinalizeSent => const { RECOVERY_FINALIZE_SENT.mark() },
+        Step::Recovered => const { RECOVERED.mark() },
+        Step::StartSent => const { START_SENT.mark() },
+        Step::EditsSent => const { EDITS_SENT.mark() },
+        Step::FinalizeSent => const { FINALIZE_SENT.mark() },
     }
 }
 

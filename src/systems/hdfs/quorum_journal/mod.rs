@@ -143,6 +143,7 @@ impl QuorumJournal {
     }
 
     /// The next event, in the order in which they happened.
+    #[inline]
     pub fn event(&mut self) -> Option<QuorumEvent> {
         self.events.pop_front()
     }
@@ -186,6 +187,7 @@ impl QuorumJournal {
     }
 
     /// A call of a closed writer ended: the next one in that channel.
+    #[cold]
     fn finish(&mut self, number: u64, ended: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
         let Some(writer) = self.closed.get_mut(&number) else { return };
         let mut out = Outbox::default();
@@ -248,20 +250,16 @@ impl QuorumJournal {
 
     fn step_writer(&mut self, input: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
         let Some(writer) = &mut self.writer else { return };
-        let mut out = std::mem::take(&mut self.outbox);
-        writer.step(input, ctx.now().monotonic, &mut out);
+        writer.step(input, ctx.now().monotonic, &mut self.outbox);
         let epoch = writer.epoch();
-        for broken in out.broken.drain(..) {
-            ctx.invariant(broken, false);
-        }
-        for ask in out.effects.drain(..) {
+        self.outbox.turn_over(|broken| ctx.invariant(broken, false));
+        while let Some(ask) = self.outbox.effects.pop() {
             match ask {
                 writer::Ask::Call { logger, call } => {
                     self.call(Asked::Writer { writer: self.writers, logger }, call, ctx);
                 }
                 writer::Ask::Arm(span) => {
-                    ctx.cancel(self.writer_timer);
-                    self.writer_timer = ctx.arm(span, Tag::new(self.tag_base + WRITER_WAIT));
+                    ctx.rearm(&mut self.writer_timer, span, Tag::new(self.tag_base + WRITER_WAIT));
                 }
                 writer::Ask::Disarm => {
                     ctx.cancel(self.writer_timer);
@@ -273,11 +271,10 @@ impl QuorumJournal {
                 }
             }
         }
-        self.outbox = out;
     }
 
     fn pass(&self, step: Step, epoch: Epoch, ctx: &mut Ctx<'_>) {
-        ctx.mark(marks::of(step).mark());
+        ctx.mark(marks::of(step));
         if step == Step::EpochEstablished {
             let (resource, term) = (self.setup.resource, Term(epoch.0));
             ctx.note(Fact::TermBegun { resource, term });
@@ -385,8 +382,11 @@ impl QuorumJournal {
                     self.abandon(same, ctx);
                 }
                 select::Ask::Arm(span) => {
-                    ctx.cancel(self.selector_timer);
-                    self.selector_timer = ctx.arm(span, Tag::new(self.tag_base + READER_WAIT));
+                    ctx.rearm(
+                        &mut self.selector_timer,
+                        span,
+                        Tag::new(self.tag_base + READER_WAIT),
+                    );
                 }
                 select::Ask::Disarm => {
                     ctx.cancel(self.selector_timer);

@@ -65,8 +65,11 @@ impl Peer {
     }
 
     fn wait(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.silence);
-        self.silence = ctx.arm(given_up_after(self.patience), Tag::with(SILENCE, self.number));
+        ctx.rearm(
+            &mut self.silence,
+            given_up_after(self.patience),
+            Tag::with(SILENCE, self.number),
+        );
     }
 
     pub(super) fn send(&self, data: Data, ctx: &mut Ctx<'_>) {

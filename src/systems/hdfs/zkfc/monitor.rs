@@ -10,7 +10,6 @@ use crate::clients::hadoop_ipc::{CallOutcome, Completion};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
-use crate::protocols::Outbox;
 use crate::protocols::elector::health::{Effect, Input};
 use crate::protocols::elector::{Failure, Health, Input as ElectorInput, Recheck, Verdict};
 use crate::systems::hdfs::api::ha_service::{
@@ -24,22 +23,18 @@ impl Life {
     }
 
     fn observe(&mut self, input: Input, ctx: &mut Ctx<'_>) {
-        let mut out = Outbox::default();
-        self.monitor.step(input, &mut out);
-        for effect in out.effects {
-            match effect {
-                Effect::GetServiceStatus => self.check(HaRequest::GetServiceStatus, ctx),
-                Effect::MonitorHealth => self.check(HaRequest::MonitorHealth, ctx),
-                Effect::Report(status) => {
-                    self.monitor_job = Some(MonitorJob::Verify(status));
-                    self.want_elector_lock(Thread::Monitor, ctx);
-                }
-                Effect::Enter(health) => {
-                    self.monitor_job = Some(MonitorJob::SetHealth(health));
-                    self.want_controller_lock(Thread::Monitor, ctx);
-                }
-                Effect::Sleep(span) => self.sleep(span, ctx),
+        match self.monitor.step(input) {
+            Effect::GetServiceStatus => self.check(HaRequest::GetServiceStatus, ctx),
+            Effect::MonitorHealth => self.check(HaRequest::MonitorHealth, ctx),
+            Effect::Report(status) => {
+                self.monitor_job = Some(MonitorJob::Verify(status));
+                self.want_elector_lock(Thread::Monitor, ctx);
             }
+            Effect::Enter(health) => {
+                self.monitor_job = Some(MonitorJob::SetHealth(health));
+                self.want_controller_lock(Thread::Monitor, ctx);
+            }
+            Effect::Sleep(span) => self.sleep(span, ctx),
         }
     }
 

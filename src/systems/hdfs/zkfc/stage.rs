@@ -63,8 +63,7 @@ impl Ensemble {
     fn heard(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         for (id, session) in &mut self.sessions {
             if session.conn == conn {
-                ctx.cancel(session.expiry);
-                session.expiry = ctx.arm(session.timeout, Tag::with(0, *id));
+                ctx.rearm(&mut session.expiry, session.timeout, Tag::with(0, *id));
             }
         }
     }

@@ -125,6 +125,7 @@ impl ZooKeeperServer {
     }
 
     /// The JVM is up: read the volume.
+    #[cold]
     fn load(&mut self, ctx: &mut Ctx<'_>) {
         if self.options.rules.disk.log_synced_at_start {
             self.sync_old_log(ctx);
@@ -136,6 +137,7 @@ impl ZooKeeperServer {
     }
 
     /// The volume is read: into the first election.
+    #[cold]
     fn loaded(&mut self, ctx: &mut Ctx<'_>) {
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
         let settings = self.options.zab.clone();
@@ -155,11 +157,10 @@ impl ZooKeeperServer {
         self.clients.next_session = SessionId::first(server, boot_ms);
         peer.set_roll_after(self.roll_after(ctx));
         ctx.listen::<ElectionPort>(ELECTION_PORT);
-        let mut out = std::mem::take(&mut self.outbox);
-        peer.start(&mut out);
+        peer.start(&mut self.outbox);
         self.peer = Some(Box::new(peer));
         self.tell_held(ctx);
-        self.perform(out, ctx);
+        self.perform(ctx);
     }
 
     /// `snapCount / 2` and a draw below that.
@@ -174,20 +175,18 @@ impl ZooKeeperServer {
     fn run(&mut self, input: zab::Input<DataTree>, ctx: &mut Ctx<'_>) {
         self.disk.under(self.term()); // before a role may end in this step
         let Some(peer) = &mut self.peer else { return };
-        let mut out = std::mem::take(&mut self.outbox);
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
-        peer.begin(files.ctx.now().monotonic, input, &files, &mut out);
-        self.perform(out, ctx);
+        peer.begin(files.ctx.now().monotonic, input, &files, &mut self.outbox);
+        self.perform(ctx);
         while self.go_on(ctx) {}
     }
 
     /// The next transaction, and what it lets through.
     fn go_on(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let Some(peer) = &mut self.peer else { return false };
-        let mut out = std::mem::take(&mut self.outbox);
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
-        let goes_on = peer.go_on(files.ctx.now().monotonic, &files, &mut out);
-        self.perform(out, ctx);
+        let goes_on = peer.go_on(files.ctx.now().monotonic, &files, &mut self.outbox);
+        self.perform(ctx);
         goes_on
     }
 

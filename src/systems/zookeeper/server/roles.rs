@@ -8,7 +8,6 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, NoteName, Position, Role, Term};
-use crate::protocols::Outbox;
 use crate::protocols::zab::{self, Effect, Epoch};
 use crate::protocols::zookeeper::DataTree;
 use crate::systems::zookeeper::marks;
@@ -53,14 +52,21 @@ impl ZooKeeperServer {
         Term(epoch.map_or(0, |epoch| u64::from(epoch.0)))
     }
 
-    pub(super) fn perform(&mut self, mut out: Outbox<Effect<DataTree>>, ctx: &mut Ctx<'_>) {
-        for name in out.broken.drain(..) {
-            ctx.invariant(name, false);
+    #[inline]
+    pub(super) fn perform(&mut self, ctx: &mut Ctx<'_>) {
+        if !(self.outbox.effects.is_empty() && self.outbox.broken.is_empty()) {
+            self.empty_outbox(ctx);
         }
-        for effect in out.effects.drain(..) {
+    }
+
+    /// An effect may lead to another step, which finds the outbox empty.
+    fn empty_outbox(&mut self, ctx: &mut Ctx<'_>) {
+        self.outbox.turn_over(|broken| ctx.invariant(broken, false));
+        let mut effects = std::mem::take(&mut self.outbox.effects);
+        while let Some(effect) = effects.pop() {
             self.carry_out(effect, ctx);
         }
-        self.outbox = out;
+        self.outbox.effects = effects;
     }
 
     fn carry_out(&mut self, effect: Effect<DataTree>, ctx: &mut Ctx<'_>) {
