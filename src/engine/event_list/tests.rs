@@ -1,4 +1,4 @@
-//! Tests of the event list.
+//! Tests: events leave the list in one order, whatever was done to it.
 //!
 //! Here: its order, against sorting and against a tree.
 //! Never here: what an event means.
