@@ -10,7 +10,7 @@ use super::fact::{
 };
 use crate::engine::id::ProcessId;
 use crate::engine::note::Note;
-use crate::engine::time::SimDuration;
+use crate::engine::time::{Monotonic, SimDuration};
 
 /// The number of each kind of fact.
 pub mod kind {
@@ -51,8 +51,10 @@ pub mod kind {
     pub const FORMATTED: u16 = 34;
     pub const REPAIRED: u16 = 35;
     pub const THREADED: u16 = 36;
+    pub const LISTENING: u16 = 37;
+    pub const GAVE_UP: u16 = 38;
     /// All numbers lie below.
-    pub const END: u16 = 37;
+    pub const END: u16 = 39;
 }
 
 impl From<Fact> for Note {
@@ -147,6 +149,10 @@ impl From<Fact> for Note {
             Fact::Recounted { resource, holder, copies, counted } => {
                 let holder = holder.0.into();
                 note(kind::RECOUNTED, [resource.0.into(), holder, copies, counted, 0])
+            }
+            Fact::Listening { clock } => note(kind::LISTENING, [clock.as_nanos(), 0, 0, 0, 0]),
+            Fact::GaveUp { clock, patience } => {
+                note(kind::GAVE_UP, [clock.as_nanos(), patience.as_nanos(), 0, 0, 0])
             }
             Fact::Issued { resource, among, number } => {
                 note(kind::ISSUED, [resource.0.into(), among, number, 0, 0])
@@ -248,6 +254,11 @@ impl Fact {
                 let holder = ProcessId(b as u32);
                 Fact::Recounted { resource, holder, copies: c, counted: d }
             }
+            kind::LISTENING => Fact::Listening { clock: Monotonic::from_nanos(a) },
+            kind::GAVE_UP => Fact::GaveUp {
+                clock: Monotonic::from_nanos(a),
+                patience: SimDuration::from_nanos(b),
+            },
             kind::ISSUED => Fact::Issued { resource, among: b, number: c },
             kind::STATE => Fact::State {
                 resource,
@@ -313,6 +324,11 @@ mod tests {
             Fact::Issued { resource, among: 7, number: 8 },
             Fact::State { resource, position, content, stored: true },
             Fact::Owned { resource, object, session, known: true },
+            Fact::Listening { clock: Monotonic::from_nanos(7 << 40) },
+            Fact::GaveUp {
+                clock: Monotonic::from_nanos(7 << 40),
+                patience: SimDuration::from_secs(8),
+            },
             Fact::Started { intact: true },
             Fact::Died { by_itself: true },
             Fact::Healed,

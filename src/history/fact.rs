@@ -6,7 +6,7 @@
 
 use crate::engine::digest::name_hash;
 use crate::engine::id::ProcessId;
-use crate::engine::time::SimDuration;
+use crate::engine::time::{Monotonic, SimDuration};
 
 /// A thing that can have one holder: a nameservice's active role, a ZooKeeper ensemble's log.
 /// Dense, given by the builder of the world.
@@ -369,6 +369,19 @@ pub enum Fact {
         session: SessionName,
         /// Whether the replica knows that session.
         known: bool,
+    },
+    /// A process hears the signs of life of others anew: what they said before may have gone
+    /// elsewhere.
+    Listening {
+        /// What its clock shows.
+        clock: Monotonic,
+    },
+    /// A process takes something from another one for its silence: a file, a part in a query.
+    GaveUp {
+        /// What its clock shows.
+        clock: Monotonic,
+        /// For how long the other one may be silent.
+        patience: SimDuration,
     },
     /// A copy dropped all entries after a position.
     Truncated {

@@ -45,7 +45,7 @@ pub struct Property {
 }
 
 /// All of them, in order of name. Broken invariants of models are `model/<name>`.
-pub const PROPERTIES: [Property; 27] = [
+pub const PROPERTIES: [Property; 28] = [
     log::applied_survives::PROPERTY,
     log::committed_survives::PROPERTY,
     log::complete::PROPERTY,
@@ -56,6 +56,7 @@ pub const PROPERTIES: [Property; 27] = [
     log::monotone_terms::PROPERTY,
     log::one_writer::PROPERTY,
     log::promises::PROPERTY,
+    process::patient::PROPERTY,
     process::rejoins::PROPERTY,
     process::restarts::PROPERTY,
     role::belief::PROPERTY,
@@ -207,6 +208,7 @@ fn checkers() -> Vec<Box<dyn Checker>> {
         Box::new(log::monotone_terms::MonotoneTerms::default()),
         Box::new(log::one_writer::OneWriter::default()),
         Box::new(log::promises::Promises::default()),
+        Box::new(process::patient::Patient::default()),
         Box::new(process::rejoins::Rejoins::default()),
         Box::new(process::restarts::Restarts::default()),
         Box::new(role::belief::Belief::default()),

@@ -330,6 +330,8 @@ impl Behaviour {
             | Fact::Found { .. }
             | Fact::Repaired { .. }
             | Fact::Owned { .. }
+            | Fact::Listening { .. }
+            | Fact::GaveUp { .. }
             | Fact::Healed
             | Fact::Invoked { .. }
             | Fact::Audited { .. }

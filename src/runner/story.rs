@@ -110,6 +110,8 @@ impl Story {
             | Fact::Found { .. }
             | Fact::Repaired { .. }
             | Fact::Owned { .. }
+            | Fact::Listening { .. }
+            | Fact::GaveUp { .. }
             | Fact::CopyShipped { .. }
             | Fact::Started { .. }
             | Fact::Died { .. }

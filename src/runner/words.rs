@@ -117,6 +117,10 @@ impl Words<'_> {
             Fact::State { resource, position, content, .. } => {
                 format!("holds {:x} of {} at {}", content.0, of(resource), position.0)
             }
+            Fact::Listening { .. } => "begins to hear who lives".to_string(),
+            Fact::GaveUp { patience, .. } => {
+                format!("gives up somebody who may be silent for {patience} s")
+            }
             Fact::Owned { object, session, .. } => {
                 format!("holds object {:x} for session {:x}", object.0, session.0)
             }

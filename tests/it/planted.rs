@@ -197,7 +197,7 @@ const IMPALA: [(&str, &str, &str, &str); 6] = [
         "IMPALA-13159",
         "statestored-restart",
         r#"[{ kind = "kill", target = "statestored1", at = "0s", for = "5s" }]"#,
-        "model/impala-misses-nobody-in-grace",
+        "process/patient",
     ),
     // The first one is active again before it has asked for what the second has shown.
     (
@@ -347,7 +347,7 @@ fn a_writer_that_renews_its_lease_keeps_its_file_over_a_failover() {
     let faults = r#"fault=[{ kind = "kill", target = "active-namenode", at = "1s", for = "5s" }]"#;
     let case = Case::load("../fuzz/hdfs-data-long", &[faults, "run.jitter=0s"]).expect("a design");
     let found = violated(&case, "HDFS-2812", 1);
-    assert_eq!(found, [BTreeSet::new(), BTreeSet::from(["model/lease-outlives-a-failover"])]);
+    assert_eq!(found, [BTreeSet::new(), BTreeSet::from(["process/patient"])]);
 }
 
 /// HDFS-12914: all DataNodes report to NameNodes that were started again, each for most of a

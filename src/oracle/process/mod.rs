@@ -4,5 +4,6 @@
 //! Never here: clients; services (`service/returns`).
 //! Modelled on: ZOOKEEPER-1653 and others: servers that cannot start again.
 
+pub mod patient;
 pub mod rejoins;
 pub mod restarts;

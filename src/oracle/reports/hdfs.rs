@@ -6,6 +6,7 @@
 
 use super::{Report, Row, each_breaks_its_property};
 use crate::engine::id::ProcessId;
+use crate::engine::time::SimDuration;
 use crate::history::{
     Action, ContentHash, Fact, ObjectName, OpId, Outcome, Position, ResourceName, Role,
     ServiceName, SessionName, Term,
@@ -24,7 +25,7 @@ const LOCK: ResourceName = ResourceName(1);
 const WRITES: ServiceName = ServiceName(0);
 const READS: ServiceName = ServiceName(1);
 
-const ROWS: [Row; 43] = [
+const ROWS: [Row; 44] = [
     ("HDFS-1972", an_acknowledged_file_has_no_copy, "audit/acked-writes-survive"),
     ("HDFS-2634", active_without_the_tail, "log/complete"),
     ("HDFS-2693", answers_after_its_role, "role/one-effect"),
@@ -33,6 +34,7 @@ const ROWS: [Row; 43] = [
     ("HDFS-2753", nobody_can_write, "service/returns-after-heal"),
     ("HDFS-2772", active_without_the_tail, "log/complete"),
     ("HDFS-2794", cannot_start_again, "process/restarts"),
+    ("HDFS-2812", a_file_is_closed_under_its_writer, "process/patient"),
     ("HDFS-2824", nobody_can_write, "service/returns-after-heal"),
     ("HDFS-2874", two_edits_at_one_place, "log/applied-survives"),
     ("HDFS-2949", two_actives, "role/belief"),
@@ -207,6 +209,16 @@ fn good_copies_are_not_counted(report: &mut Report) {
     report.tell(NN2, claims(Role::Active, 2));
     let (resource, holder) = (NS1, DATANODE);
     report.tell(NN2, Fact::Recounted { resource, holder, copies: 900, counted: 17 });
+}
+
+/// It has been open for longer than the hard limit, an hour then, and the new active NameNode's
+/// monitor runs before the next renewal comes.
+fn a_file_is_closed_under_its_writer(report: &mut Report) {
+    report.tell(NN1, Fact::Listening { clock: report.clock() });
+    report.wait(4_000);
+    report.tell(NN2, Fact::Listening { clock: report.clock() });
+    let patience = SimDuration::from_secs(3_600);
+    report.tell(NN2, Fact::GaveUp { clock: report.clock(), patience });
 }
 
 /// The fault is long over, and promotion after promotion fails.

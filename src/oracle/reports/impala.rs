@@ -6,6 +6,7 @@
 
 use super::{Report, Row, each_breaks_its_property};
 use crate::engine::id::ProcessId;
+use crate::engine::time::SimDuration;
 use crate::history::{
     ContentHash, Fact, OpId, Outcome, Position, ResourceName, Role, ServiceName, SessionName, Term,
 };
@@ -18,13 +19,14 @@ const CLIENT: ProcessId = ProcessId(4);
 const RESOURCE: ResourceName = ResourceName(0);
 const SQL: ServiceName = ServiceName(0);
 
-const ROWS: [Row; 7] = [
+const ROWS: [Row; 8] = [
     ("IMPALA-6793", a_table_is_not_there, "service/returns-after-heal"),
     ("IMPALA-12286", asks_the_standby_for_ever, "role/belief"),
     ("IMPALA-12323", a_statement_hangs, "service/returns-after-heal"),
     ("IMPALA-12556", two_are_active, "role/belief"),
     ("IMPALA-12849", a_standby_carries_out_a_statement, "role/one-effect"),
     ("IMPALA-13134", a_statement_hangs, "service/returns-after-heal"),
+    ("IMPALA-13159", queries_end_with_the_first_list, "process/patient"),
     ("IMPALA-14227", an_older_definition_is_shown, "session/monotone"),
 ];
 
@@ -95,6 +97,15 @@ fn a_statement_hangs(report: &mut Report) {
     report.tell(ProcessId::NOBODY, Fact::Healed);
     report.tell(CLIENT, invoked(1));
     the_grace_passes(report);
+}
+
+/// The other statestored takes over, and does not know of the executors yet.
+fn queries_end_with_the_first_list(report: &mut Report) {
+    report.tell(FIRST, Fact::Died { by_itself: false });
+    report.tell(SECOND, claims(Role::Active));
+    report.tell(IMPALAD, Fact::Listening { clock: report.clock() });
+    let patience = SimDuration::from_secs(30);
+    report.tell(IMPALAD, Fact::GaveUp { clock: report.clock(), patience });
 }
 
 fn two_are_active(report: &mut Report) {

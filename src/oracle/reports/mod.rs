@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use super::{Names, Oracle};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
-use crate::engine::time::{SimDuration, SimTime};
+use crate::engine::time::{Monotonic, SimDuration, SimTime};
 use crate::history::Fact;
 
 /// A report, what was seen, and the property that must be found broken.
@@ -47,6 +47,11 @@ impl Report {
         self.event += 1;
         let event = EventId(self.event);
         self.oracle.observe(&Stamped { at: self.at, by, event, note: fact.into() }, &fact);
+    }
+
+    /// Nobody's drifts.
+    fn clock(&self) -> Monotonic {
+        Monotonic::from_nanos(self.at.as_nanos())
     }
 
     fn wait(&mut self, secs: u64) {

@@ -162,13 +162,15 @@ impl Impalad {
         if waits {
             ctx.arm(grace, Tag::new(BELIEVE));
         } else {
-            let is_sure = grace.is_zero() || !self.coordinator.misses(&self.peers);
-            ctx.invariant("model/impala-misses-nobody-in-grace", is_sure);
             self.on_members(ctx);
         }
     }
 
     fn on_members(&mut self, ctx: &mut Ctx<'_>) {
+        if self.coordinator.misses(&self.peers) {
+            let (clock, patience) = (ctx.now().monotonic, self.subscriber.grace_period());
+            ctx.note(Fact::GaveUp { clock, patience });
+        }
         self.coordinator.on_members(&mut self.peers, ctx);
         self.executor.on_members(&self.peers.membership);
     }

@@ -23,6 +23,7 @@ use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::history::Fact;
 use crate::protocols::statestore::bugs::Rules;
 
 /// `SLEEP_INTERVAL_MS`
@@ -193,9 +194,12 @@ impl Subscriber {
             (stub.registration, stub.heard) = (Some(*registration), Some(now));
             stub.is_registered = true;
             stub.grace_end = stub.was_lost.then(|| now + self.options.grace);
+            if self.active == Some(at) {
+                ctx.note(Fact::Listening { clock: now });
+            }
             self.unlock(at, ctx);
             if *is_active {
-                self.follow(at, *catalogd, now);
+                self.follow(at, *catalogd, ctx);
             }
         } else {
             stub.attempts += 1;
@@ -216,8 +220,10 @@ impl Subscriber {
     }
 
     /// The statestored `at` says that it is active.
-    fn follow(&mut self, at: usize, catalogd: Option<ActiveCatalogd>, now: Monotonic) {
+    fn follow(&mut self, at: usize, catalogd: Option<ActiveCatalogd>, ctx: &mut Ctx<'_>) {
         if self.active.is_some_and(|active| active != at) {
+            let now = ctx.now().monotonic;
+            ctx.note(Fact::Listening { clock: now });
             self.stubs[at].grace_end = Some(now + self.options.grace);
         }
         self.active = Some(at);
@@ -336,7 +342,7 @@ impl Subscriber {
             }
             SubscriberMessage::UpdateStatestoredRole(registration, catalogd) => {
                 if let Some(at) = self.stub_of(registration) {
-                    self.follow(at, catalogd, now);
+                    self.follow(at, catalogd, ctx);
                 }
                 SubscriberMessage::Heard
             }
@@ -405,6 +411,11 @@ impl Subscriber {
             _ => return false,
         }
         true
+    }
+
+    /// How long others may take to register anew.
+    pub(super) const fn grace_period(&self) -> SimDuration {
+        self.options.grace
     }
 
     /// `IsInPostRecoveryGracePeriod`: how long the list of members is not to be believed.

@@ -36,9 +36,6 @@ fn every_property_has_a_planted_violation_that_it_catches() {
     nothing_wrong(&wrong);
 }
 
-/// No property forbids what their reports saw; docs/PROPERTIES.md says why.
-const WITHOUT_A_HISTORY: [&str; 2] = ["HDFS-2812", "IMPALA-13159"];
-
 #[test]
 fn every_plant_has_a_history_after_its_report() {
     let reports = files(&["src/oracle/reports"], "rs");
@@ -46,9 +43,8 @@ fn every_plant_has_a_history_after_its_report() {
     for plant in Registry::builtin().plants() {
         let quoted = format!("\"{}\"", plant.name);
         let told = reports.iter().any(|source| source.text.contains(&quoted));
-        if told == WITHOUT_A_HISTORY.contains(&plant.name) {
-            let what = if told { "has a history, and is listed as without" } else { "has none" };
-            wrong.push(format!("src/oracle/reports: {} {what}", plant.name));
+        if !told {
+            wrong.push(format!("src/oracle/reports: {} has none", plant.name));
         }
     }
     nothing_wrong(&wrong);

@@ -8,6 +8,7 @@
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
+use crate::history::Fact;
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::edit_log::QueueFull;
 use crate::protocols::namenode::namespace::{Change, InodeId, Kind, Name};
@@ -27,8 +28,9 @@ impl super::Blocks {
     fn expire_leases(&mut self, ctx: &mut Ctx<'_>) -> Vec<(InodeId, (InodeId, Name))> {
         let now = ctx.now().monotonic;
         let expired = self.leases.expire(now);
-        let could_tell = self.options.lease_hard_limit < now.since(self.hears_renewals_since);
-        ctx.invariant("model/lease-outlives-a-failover", expired.is_empty() || could_tell);
+        if !expired.is_empty() {
+            ctx.note(Fact::GaveUp { clock: now, patience: self.options.lease_hard_limit });
+        }
         expired
     }
 }
@@ -38,7 +40,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(super) fn start_leases(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
         if let Some(blocks) = &mut self.blocks {
-            blocks.hears_renewals_since = now;
+            ctx.note(Fact::Listening { clock: now });
             if self.options.rules.renews_leases {
                 blocks.leases.renew_all(now);
             }

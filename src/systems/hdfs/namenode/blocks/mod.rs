@@ -43,8 +43,6 @@ pub(super) struct Blocks {
     manager: BlockManager,
     calls: DatanodeCalls,
     pub(super) leases: Leases,
-    /// Since when it hears that leases are renewed: its last promotion.
-    hears_renewals_since: Monotonic,
     /// By process.
     ids: Vec<Option<DatanodeId>>,
     /// Counts draws.
@@ -67,7 +65,6 @@ impl Blocks {
             manager: BlockManager::new(datanodes, options.redundancy, setup.rules),
             calls: DatanodeCalls::default(),
             leases: Leases::new(options.lease_hard_limit),
-            hears_renewals_since: Monotonic::from_nanos(0),
             ids,
             draws: 0,
             lacked: false,
