@@ -142,6 +142,12 @@ impl World {
         self.core.schedule(self.core.now + boot, Event::Boot { host });
     }
 
+    /// If its host is down, it does not come up with it, unless somebody starts it before.
+    pub fn leave_out_of_boot(&mut self, process: ProcessId) {
+        let host = self.host_of(process);
+        self.core.hosts[host.index()].was_running.retain(|other| *other != process);
+    }
+
     /// All packets from and to the host are dropped, or no longer.
     pub fn silence(&mut self, host: HostId, silent: bool) {
         self.fault_on(host);

@@ -51,6 +51,8 @@ pub enum Unstruck {
     NoOther,
     /// Its target keeps no files of that kind.
     NoFiles,
+    /// Its target does not read the key that is mistyped.
+    NoKey,
     /// No client of a workload is there.
     NoUsers,
     /// Its command does not take these arguments.
@@ -72,6 +74,7 @@ impl Unstruck {
             Unstruck::TooFew => "too few answered to its target to be parted like that",
             Unstruck::NoOther => "no other host is on the far side of it",
             Unstruck::NoFiles => "its target keeps no such files",
+            Unstruck::NoKey => "its target does not read that key",
             Unstruck::NoUsers => "no client of a workload stands on its target",
             Unstruck::Refused => {
                 "its command does not take these arguments; see `hadr list commands`"

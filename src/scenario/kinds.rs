@@ -171,9 +171,9 @@ impl PlanReader<'_> {
             "clock-drift" => {
                 let node = needed("ppm", "ppm = -200")?;
                 let ppm = node.scalar().and_then(|text| text.parse::<i32>().ok());
-                let sane = |ppm: &i32| *ppm != 0 && ppm.abs() <= DRIFT_PPM_MAX;
+                let sane = |ppm: &i32| *ppm != 0 && ppm.saturating_abs() <= DRIFT_PPM_MAX;
                 let claim =
-                    || format!("expected a number up to {DRIFT_PPM_MAX}, not 0, or below 0");
+                    || format!("expected a number from -{DRIFT_PPM_MAX} to {DRIFT_PPM_MAX}, not 0");
                 let ppm = ppm.filter(sane).ok_or_else(|| Wrong::at(node.place, claim()))?;
                 Kind::ClockDrift { ppm }
             }

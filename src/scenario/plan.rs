@@ -145,7 +145,7 @@ impl PlanReader<'_> {
         let before = fields.span("before");
         match (before, fields.node("before")) {
             (Some(before), Some(node)) if before <= since => {
-                Err(Wrong::at(node.place, "`before` lies after `since`"))
+                Err(Wrong::at(node.place, "`before` must lie after `since`"))
             }
             _ => Ok(Window { since, before }),
         }

@@ -465,3 +465,28 @@ fn a_link_that_flaps_without_a_pause_is_refused() {
     let flap = r#"fault=[{kind="flap",target="nn1",down="0s",up="0s",at="1s",for="1s"}]"#;
     assert!(Case::load("nn-process-kill", &[flap]).is_err_and(|why| why.contains("1ms")));
 }
+
+#[test]
+fn a_link_that_flaps_does_not_follow_a_role() {
+    let fields = "from = 'zk-leader'\ndown = '20s'\nup = '10s'\nat = '5s'\nfor = '110s'";
+    let plan = |target| fault("flap", target, fields);
+    let plan = ["zk1", "zk2", "zk3"].map(plan).concat();
+    let record = run_on("zookeeper = 3", "zk-write", &plan);
+    assert_eq!(record.failovers.len(), 1, "the second leader keeps its other follower");
+}
+
+#[test]
+fn a_boot_does_not_start_whom_a_spoilt_disk_holds_down() {
+    for kind in ["disk-wipe", "disk-corrupt"] {
+        let dark = fault("power-loss", "zk1", "at = '5s'\nfor = '10s'");
+        let record = run(&(dark + &fault(kind, "zk1", "at = '10s'\nfor = '150s'")));
+        let starts = record.timeline.iter().filter(|one| one.who == "zk1" && one.what == "started");
+        assert_eq!(starts.map(|line| line.at).nth(1), record.faults[1].until, "{kind}");
+    }
+}
+
+#[test]
+fn a_drift_beyond_all_bounds_is_refused() {
+    let drift = "fault=[{kind='clock-drift',target='nn1',ppm=-2147483648,at='1s',for='1s'}]";
+    assert!(Case::load("nn-process-kill", &[drift]).is_err_and(|why| why.contains("from -100000")));
+}

@@ -4,7 +4,7 @@
 //! Never here: when, and who answers to a name.
 //! Modelled on: kill(1), a hypervisor, netfilter, a rack's power switch.
 
-use super::wires::others;
+use super::wires::far_side;
 use super::{Action, Injuries};
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::time::{SimDuration, SimTime};
@@ -81,6 +81,7 @@ impl Injuries {
         targets: &Targets<'_>,
     ) -> Result<(), Unstruck> {
         let kind = self.states[index].fault.kind.clone();
+        self.states[index].far = far_side(&kind, world, targets);
         let Struck { processes, hosts } = found;
         let any = |found: &mut dyn Iterator<Item = bool>| {
             let any = found.fold(false, |any, one| any | one);
@@ -100,6 +101,7 @@ impl Injuries {
                 }
                 for process in processes {
                     world.kill(*process);
+                    world.leave_out_of_boot(*process);
                     world.wipe_disk(*process, files.as_deref());
                 }
             }
@@ -108,9 +110,11 @@ impl Injuries {
                     let corrupted = world.corrupt_disk(*process, records);
                     if corrupted {
                         world.kill(*process);
+                        world.leave_out_of_boot(*process);
                     }
                     corrupted
-                }));
+                }))
+                .or(Err(Unstruck::NoFiles));
             }
             Kind::Freeze => hosts.iter().for_each(|host| world.freeze(*host)),
             Kind::PowerLoss => hosts.iter().for_each(|host| world.power_off(*host)),
@@ -124,7 +128,7 @@ impl Injuries {
                 }
             }),
             Kind::Cut(_) | Kind::Impair { .. } | Kind::Flap { .. } => {
-                if !self.set_cut(index, hosts, world, targets) {
+                if !self.set_cut(index, hosts, world) {
                     return Err(Unstruck::NoOther);
                 }
                 if let Kind::Flap { down, .. } = kind {
@@ -146,7 +150,7 @@ impl Injuries {
             Kind::DiskFull => on_disks(hosts, world, |world, at| world.fill_disk(at, true)),
             Kind::DiskLie => on_disks(hosts, world, |world, at| world.lying_disk(at, true)),
             Kind::Swizzle { .. }
-                if hosts.iter().all(|host| others(&kind, &[*host], world, targets).is_empty()) =>
+                if hosts.iter().all(|host| self.states[index].others(&[*host]).is_empty()) =>
             {
                 return Err(Unstruck::NoOther);
             }

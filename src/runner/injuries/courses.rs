@@ -53,15 +53,17 @@ impl Injuries {
                 self.heal_cuts(index, world);
                 self.put(now + up, Action::Turn(index, nth + 1));
             } else {
-                self.set_cut(index, &found.hosts, world, targets);
+                self.set_cut(index, &found.hosts, world);
                 happened.struck.push(now);
                 self.put(now + down, Action::Turn(index, nth + 1));
             }
         } else if let Kind::Swizzle { pause, .. } = state.fault.kind {
             let order = targets.shuffled(found.hosts, &state.fault.name);
             let Some(host) = order.get(nth as usize) else { return };
-            if self.set_cut(index, &[*host], world, targets) {
+            if self.set_cut(index, &[*host], world) {
                 happened.struck.push(now);
+                let name = world.host_name(*host).to_string();
+                happened.lines.push((now, (name, "is cut off in its turn".to_string())));
             }
             self.put(now + pause, Action::Turn(index, nth + 1));
         } else if let Kind::Restart { down, pause } = state.fault.kind {

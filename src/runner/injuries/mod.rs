@@ -19,7 +19,7 @@ use super::claims::Claims;
 use super::targets::{Struck, Targets};
 use crate::engine::control::DiskImage;
 use crate::engine::dice::{Address, Purpose, below, entity, weather_word};
-use crate::engine::id::ProcessId;
+use crate::engine::id::{HostId, ProcessId};
 use crate::engine::net::CutId;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
@@ -67,6 +67,8 @@ struct State {
     /// The volumes of all processes, if some were copied.
     pictures: Vec<DiskImage>,
     struck: Option<(SimTime, Struck)>,
+    /// Of one on the wires: who answered to `from`, and not to `except`, when it struck.
+    far: Vec<HostId>,
     cuts: Vec<CutId>,
     /// Whom a restart has taken down, and not started yet.
     taken_down: Option<ProcessId>,
@@ -141,6 +143,7 @@ impl Injuries {
                 ambush: None,
                 pictures: Vec::new(),
                 struck: None,
+                far: Vec::new(),
                 cuts: Vec::new(),
                 taken_down: None,
                 unstruck: None,

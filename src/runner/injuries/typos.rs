@@ -70,7 +70,7 @@ impl Injuries {
         let struck = all.filter(|one| processes.contains(&one.process));
         if line.is_some_and(|(key, _)| !struck.clone().any(|one| reads(one, key, targets.registry)))
         {
-            return Err(Unstruck::NoEffect);
+            return Err(Unstruck::NoKey);
         }
         let Kit { plants, sizes, names } = &*self.kit;
         let mut names = names.clone();

@@ -4,7 +4,7 @@
 //! Never here: what a cut or a late message does to a connection (`engine::tcp`).
 //! Modelled on: Jepsen's partitions: a random node, random halves, `bridge`, `majorities-ring`.
 
-use super::{Action, Happened, Injuries};
+use super::{Action, Happened, Injuries, State};
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::intercept::Interception;
 use crate::engine::net::Between;
@@ -17,16 +17,10 @@ type Parted = (Vec<HostId>, Vec<HostId>);
 
 impl Injuries {
     /// Cuts these off, or impairs what they send and get. `false`: from nobody.
-    pub(super) fn set_cut(
-        &mut self,
-        index: usize,
-        hosts: &[HostId],
-        world: &mut World,
-        targets: &Targets<'_>,
-    ) -> bool {
+    pub(super) fn set_cut(&mut self, index: usize, hosts: &[HostId], world: &mut World) -> bool {
         let kind = &self.states[index].fault.kind;
         let Some(reach) = kind.reach() else { return false };
-        let mut lost = others(kind, hosts, world, targets);
+        let mut lost = self.states[index].others(hosts);
         if lost.is_empty() {
             return false;
         }
@@ -159,26 +153,29 @@ fn parted(shape: Shape, order: &[HostId]) -> Vec<Parted> {
     }
 }
 
-/// The hosts that a fault on the wires parts these from.
-pub(super) fn others(
-    kind: &Kind,
-    hosts: &[HostId],
-    world: &World,
-    targets: &Targets<'_>,
-) -> Vec<HostId> {
+/// The other side of a fault on the wires, as roles are now.
+pub(super) fn far_side(kind: &Kind, world: &World, targets: &Targets<'_>) -> Vec<HostId> {
     let Some(reach) = kind.reach() else { return Vec::new() };
     let hosts_of = |groups: &[Group]| -> Vec<HostId> {
         groups.iter().flat_map(|group| targets.hosts_of(group, world)).collect()
     };
     let kept = hosts_of(&reach.except);
-    let mut lost = hosts_of(&reach.from);
-    lost.retain(|host| !kept.contains(host));
-    // Where nobody else is named, what they send each other suffers: a slow network.
-    let is_among_them = lost.iter().all(|host| hosts.contains(host)) && 1 < hosts.len();
-    if !(is_among_them && matches!(kind, Kind::Impair { .. })) {
-        lost.retain(|host| !hosts.contains(host));
+    let mut far = hosts_of(&reach.from);
+    far.retain(|host| !kept.contains(host));
+    far
+}
+
+impl State {
+    /// The hosts that it parts these from.
+    pub(super) fn others(&self, hosts: &[HostId]) -> Vec<HostId> {
+        let mut lost = self.far.clone();
+        // Where nobody else is named, what they send each other suffers: a slow network.
+        let is_among_them = lost.iter().all(|host| hosts.contains(host)) && 1 < hosts.len();
+        if !(is_among_them && matches!(self.fault.kind, Kind::Impair { .. })) {
+            lost.retain(|host| !hosts.contains(host));
+        }
+        lost
     }
-    lost
 }
 
 #[cfg(test)]

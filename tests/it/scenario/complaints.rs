@@ -335,9 +335,9 @@ fn faults_that_say_too_little_or_too_much() {
             "clock-drift",
             "ppm = 0\n",
             expect![[r#"
-            a.toml:11:7: expected a number up to 100000, not 0, or below 0
-                ppm = 0
-                      ^"#]],
+                a.toml:11:7: expected a number from -100000 to 100000, not 0
+                    ppm = 0
+                          ^"#]],
         ),
         (
             "restore",
