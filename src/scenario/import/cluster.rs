@@ -11,7 +11,7 @@ use super::hosts::{HostTable, NAMES_MAX};
 use super::resources::{Resources, Set};
 use super::secrets::repeated;
 use super::zoo::Server;
-use super::{host_and_port, same_host};
+use super::{host_and_port, same_host, slips};
 
 /// A process on a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -106,7 +106,7 @@ pub(super) const ZOOKEEPER: &str = "zookeeper";
 pub(super) const SECONDARY: &str = "secondary-namenode";
 pub(super) const FILER: &str = "filer";
 
-const SHARED: &str = "dfs.namenode.shared.edits.dir";
+pub(super) const SHARED: &str = "dfs.namenode.shared.edits.dir";
 /// Journals and voters that stand in for unknown ones.
 pub(super) const STAND_INS: u32 = 3;
 /// Keys that list nameservices, NameNodes, JournalNodes or ZooKeeper servers, or begin so.
@@ -118,8 +118,14 @@ const LISTS: &[&str] = &[
     "ha.zookeeper.quorum",
 ];
 
-const RPC: &str = "dfs.namenode.rpc-address";
+pub(super) const RPC: &str = "dfs.namenode.rpc-address";
 const HTTP: &str = "dfs.namenode.http-address";
+/// Proxy providers that are modelled.
+const PROVIDERS: [&str; 3] = [
+    "ConfiguredFailoverProxyProvider",
+    "RequestHedgingProxyProvider",
+    ".ObserverReadProxyProvider",
+];
 /// Keys that say on whose host the files lie, which the topology stands for.
 const WHOSE: [&str; 2] = ["dfs.nameservice.id", "dfs.ha.namenode.id"];
 
@@ -181,6 +187,7 @@ impl Deriver<'_> {
         }
         let listed = self.keys.take("dfs.nameservices").unwrap_or_default();
         let internal = self.keys.take("dfs.internal.nameservices");
+        slips::internal_are_listed(self.keys, &list(&listed))?;
         let mut ids: Vec<(String, Vec<String>)> = Vec::new();
         for name in list(internal.as_deref().unwrap_or(&listed)) {
             let key = format!("dfs.ha.namenodes.{name}");
@@ -282,6 +289,7 @@ impl Deriver<'_> {
         }
         let place = self.place("dfs.nameservices");
         if here.is_empty() {
+            slips::no_journal_was_meant(self.keys)?;
             let note = format!(
                 "no {SHARED}: a client's configuration, the servers' side is unknown; stock ones \
                  stand in: {STAND_INS} JournalNodes, {STAND_INS} ZooKeeper servers, \
@@ -366,6 +374,7 @@ impl Deriver<'_> {
         let automatic = self.keys.take_scoped(key, &[group]);
         let automatic = automatic.is_some_and(|flag| flag.eq_ignore_ascii_case("true"))
             || self.cluster.client_only;
+        slips::addresses_differ(self.keys, group, ids)?;
         self.cluster.groups.push(Some(clean(group)));
         for id in ids {
             self.keys.take(&format!("{HTTP}.{group}.{id}")); // the same host
@@ -385,6 +394,10 @@ impl Deriver<'_> {
             }
         }
         let provider = format!("dfs.client.failover.proxy.provider.{group}");
+        let is_modelled = |set: &&Set| PROVIDERS.iter().any(|class| set.value.ends_with(class));
+        if let Some(set) = self.keys.set.get(&provider).filter(|set| !is_modelled(set)) {
+            self.note(set.place, &format!("{provider}: not modelled; {} stands in", PROVIDERS[0]));
+        }
         if self.keys.place(&provider).is_none() {
             let place = self.place("dfs.nameservices");
             let note =

@@ -221,8 +221,11 @@ impl Deriver<'_> {
             .map(String::as_str)
             .collect();
         if !strangers.is_empty() {
-            let note =
-                format!("{} of ha.zookeeper.quorum: no voter of zoo.cfg", strangers.join(", "));
+            let note = format!(
+                "{} of ha.zookeeper.quorum: no voter of zoo.cfg; controllers are taken to reach \
+                 all voters, as by a balancer (--hosts tells of a host's other names)",
+                strangers.join(", ")
+            );
             self.note(quorum, &note);
         }
         Ok(voters)

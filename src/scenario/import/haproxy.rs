@@ -19,6 +19,8 @@ pub(super) struct Section {
     pub(super) servers: Vec<Server>,
     /// What holds in it, by the name of its key.
     pub(super) settings: BTreeMap<String, Line>,
+    /// Those to which it hands connections.
+    pub(super) backends: Vec<String>,
 }
 
 impl Section {
@@ -68,6 +70,9 @@ pub(super) const BACKUP: &str = "backup";
 /// Parameters of a server that have a key; each with a value.
 const PARAMETERS: [&str; 4] = ["inter", "fall", "rise", "on-marked-down"];
 
+/// The one key that a frontend has, and a backend has not.
+const TIMEOUT_CLIENT: &str = "timeout client";
+
 /// Reads a configuration.
 pub(super) fn read(source: usize, text: &str) -> Balancers {
     let mut reader = Reader::default();
@@ -80,6 +85,7 @@ pub(super) fn read(source: usize, text: &str) -> Balancers {
         reader.line(&words.collect::<Vec<_>>(), place);
     }
     reader.end();
+    reader.follow_frontends();
     reader.found
 }
 
@@ -90,6 +96,7 @@ struct Reader {
     defaults: BTreeMap<String, Line>,
     /// And those that have a name.
     named: BTreeMap<String, BTreeMap<String, Line>>,
+    frontends: Vec<Section>,
     section: Section,
     /// How many of its servers say `no-check`.
     exempt: usize,
@@ -115,8 +122,28 @@ impl Reader {
         } else if !section.servers.is_empty() {
             self.found.sections.push(section);
         } else if section.title.starts_with("frontend") {
-            // Nobody follows it to its backend.
-            self.found.unread.extend(section.settings.values().map(|line| section.unread(line)));
+            self.frontends.push(section);
+        }
+    }
+
+    /// The clients of a backend are timed by the first frontend that leads to it.
+    fn follow_frontends(&mut self) {
+        let Balancers { sections, unread } = &mut self.found;
+        let name = |one: &Section| {
+            Some(one.title.strip_prefix("backend ")?.split(' ').next()?.to_string())
+        };
+        let mut left: BTreeMap<_, _> =
+            sections.iter_mut().filter_map(|one| Some((name(one)?, one))).collect();
+        for frontend in &mut self.frontends {
+            let timeout = frontend.settings.get(TIMEOUT_CLIENT).cloned();
+            for backend in frontend.backends.iter().filter_map(|name| left.remove(name)) {
+                frontend.settings.remove(TIMEOUT_CLIENT);
+                backend.settings.remove(TIMEOUT_CLIENT);
+                backend.settings.extend(timeout.clone().map(|line| (line.key.clone(), line)));
+            }
+            let own =
+                frontend.settings.values().filter(|line| frontend.place.offset < line.place.offset);
+            unread.extend(own.map(|line| frontend.unread(line)));
         }
     }
 
@@ -125,14 +152,14 @@ impl Reader {
             [] => {}
             [first, ..] if SECTIONS.contains(first) => {
                 self.end();
-                let inherits = ["listen", "backend"].contains(first);
+                let inherits = ["listen", "backend", "frontend"].contains(first);
                 let inherited = match words {
                     [.., "from", name] if inherits || *first == "defaults" => self.named.get(*name),
                     _ => inherits.then_some(&self.defaults),
                 };
                 let settings = inherited.cloned().unwrap_or_default();
                 let title = words.join(" ");
-                self.section = Section { title, place, servers: Vec::new(), settings };
+                self.section = Section { title, place, settings, ..Section::default() };
             }
             ["server", name, address, parameters @ ..] => {
                 let (host, port) = host_and_port(address);
@@ -145,6 +172,13 @@ impl Reader {
             }
             ["default-server", parameters @ ..] => {
                 self.parameters("default-server", parameters, (place, true));
+            }
+            ["default_backend" | "use_backend", name, ..] if self.is_in("frontend") => {
+                self.section.backends.push((*name).to_string());
+            }
+            ["timeout", "client", span] if self.is_in("backend") => {
+                let line = Line::new(TIMEOUT_CLIENT, *span, place);
+                self.found.unread.push(self.section.unread(&line));
             }
             ["option", "httpchk", ..] => self.set("httpchk", "yes", place),
             ["option", "redispatch", ..] => self.set("redispatch", "yes", place),
@@ -162,6 +196,10 @@ impl Reader {
                 self.found.unread.push(Line::new(*first, rest.join(" "), place));
             }
         }
+    }
+
+    fn is_in(&self, kind: &str) -> bool {
+        self.section.title.starts_with(kind)
     }
 
     fn set(&mut self, key: &str, value: &str, place: Place) {
@@ -217,6 +255,20 @@ backend stats
 frontend sql
     timeout client 1m
 ";
+
+    #[test]
+    fn clients_are_timed_by_their_frontend() {
+        // HAProxy 2.6.12 closes idle connections after 2 s and 4 s.
+        for (own, counts) in [("timeout client 2s", "2s"), ("", "4s")] {
+            let text = format!(
+                "defaults\n timeout client 4s\nfrontend a\n {own}\n default_backend b\n\
+                 defaults\n timeout client 6s\nbackend b\n timeout client 1s\n server s h:1\n"
+            );
+            let Balancers { sections, unread } = read(0, &text);
+            assert_eq!(sections[0].settings[TIMEOUT_CLIENT].value, counts);
+            assert_eq!(Vec::from_iter(unread.iter().map(|line| &*line.value)), ["1s"]);
+        }
+    }
 
     #[test]
     fn a_section_takes_what_the_defaults_before_it_say() {

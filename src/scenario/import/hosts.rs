@@ -127,6 +127,14 @@ impl HostTable {
             hosts.iter().partition(|host| self.place(host).is_some());
         let sites = placed.iter().filter_map(|host| self.place(host));
         let sites = BTreeSet::from_iter(sites.map(|(site, _)| site.clone()));
+        if let Some(host) = lacked.first().filter(|_| placed.is_empty() && !self.places.is_empty())
+        {
+            let host = shortened(host);
+            notes.push(format!(
+                "its racks are left out: it names none of the cluster's hosts, such as {host}; \
+                 write them alike, or add lines \"ADDRESS {host} OTHER-NAME\""
+            ));
+        }
         if let Some(first) = sites.first().filter(|_| !lacked.is_empty()) {
             for host in &lacked {
                 let own = format!("unknown-{host}");

@@ -18,6 +18,7 @@ mod options;
 mod patroni;
 mod resources;
 mod secrets;
+mod slips;
 mod stack;
 mod write;
 mod xml;
@@ -107,8 +108,11 @@ pub fn import(
     }
     let Environment { core_site, hdfs_site, hive_site, mut notes } = environment;
     let has_hive = !(files.hive_site.is_empty() && hive_site.is_empty());
+    let mut remarks = Vec::new();
     let mut read = |paths: &[String], variables: Vec<_>, into: &mut Vec<_>| {
-        paths.iter().try_for_each(|path| read_properties(path, reader, &mut sources, into))?;
+        paths.iter().try_for_each(|path| {
+            read_properties(path, reader, &mut sources, (into, &mut remarks))
+        })?;
         into.extend(variables);
         Ok::<(), Complaint>(())
     };
@@ -117,6 +121,7 @@ pub fn import(
     notes.extend(resources::load_hdfs_default(&mut properties, &words.keys_of("hadoop")));
     read(&files.hdfs_site, hdfs_site, &mut properties)?;
     read(&files.hive_site, hive_site, &mut hive)?;
+    notes.append(&mut remarks);
     let mut text = |path: &String| -> Result<(usize, String), Complaint> {
         let text = read_text(path, reader, FILE_BYTES_MAX)?;
         let source = sources.add(path, &text);
@@ -517,6 +522,11 @@ impl Importer<'_> {
                 let note = format!("{name}: neither true nor false: the stock value is taken");
                 self.notes.push((place, note));
                 Ok(None)
+            }
+            Err(_) if value.contains("${") => {
+                let claim = format!("{}: these files give its variable no value", shortened(name));
+                let hint = "write the value out: stock values and the environment are not put in";
+                Err(Wrong::at(place, claim).hint(hint))
             }
             Err(why) => {
                 let claim = format!("{}: {}", shortened(name), shortened(&why));

@@ -17,6 +17,8 @@ const INCLUDE_DEPTH_MAX: usize = 8;
 /// Over all files of an import.
 const PROPERTIES_MAX: usize = 100_000;
 
+const NOTES_MAX: usize = 100;
+
 /// One `<property>`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Property {
@@ -30,12 +32,15 @@ pub(super) struct Property {
     pub(super) place: Place,
 }
 
+/// Properties, and notes on what Hadoop passes over without a word.
+type Found<'a> = (&'a mut Vec<Property>, &'a mut Vec<(Place, String)>);
+
 /// Reads one file and what it includes.
 pub(super) fn read_properties(
     path: &str,
     reader: &dyn FileReader,
     sources: &mut Sources,
-    into: &mut Vec<Property>,
+    into: Found<'_>,
 ) -> Result<(), Complaint> {
     read_file(path, reader, sources, into, 0)
 }
@@ -44,29 +49,44 @@ fn read_file(
     path: &str,
     reader: &dyn FileReader,
     sources: &mut Sources,
-    into: &mut Vec<Property>,
+    into: Found<'_>,
     depth: usize,
 ) -> Result<(), Complaint> {
     let text = read_text(path, reader, FILE_BYTES_MAX)?;
     let source = sources.add(path, &text);
     let steps = parse(source, &text).map_err(|wrong| sources.complaint(wrong))?;
+    take_steps((path, steps), reader, sources, into, depth)
+}
+
+fn take_steps(
+    (path, steps): (&str, Vec<Step>),
+    reader: &dyn FileReader,
+    sources: &mut Sources,
+    (into, notes): Found<'_>,
+    depth: usize,
+) -> Result<(), Complaint> {
+    let note = |notes: &mut Vec<_>, note| notes.extend((notes.len() < NOTES_MAX).then_some(note));
     for step in steps {
         match step {
+            Step::Ignored(place, why) => note(notes, (place, why)),
             Step::Property(property) if into.len() < PROPERTIES_MAX => into.push(property),
             Step::Property(property) => {
                 let claim = format!("more than {PROPERTIES_MAX} properties");
                 return Err(sources.complaint(Wrong::at(property.place, claim)));
             }
-            Step::Include { href, place, fallback } => {
+            Step::Include(Include { href, place, fallback }) => {
                 if depth == INCLUDE_DEPTH_MAX {
                     let wrong = Wrong::at(place, "includes of includes without end");
                     return Err(sources.complaint(wrong.hint("does a file include itself?")));
                 }
-                let other = beside(path, &href);
-                match reader.read(&other) {
-                    Ok(_) => read_file(&other, reader, sources, into, depth + 1)?,
-                    Err(_) if fallback.is_some() => into.extend(fallback.unwrap_or_default()),
-                    Err(why) => {
+                let other = beside(path, without_scheme(&href));
+                match (reader.read(&other), fallback) {
+                    (Ok(_), _) => read_file(&other, reader, sources, (into, notes), depth + 1)?,
+                    (Err(_), Some(steps)) => {
+                        note(notes, (place, FALLS_BACK.to_string()));
+                        take_steps((path, steps), reader, sources, (into, notes), depth)?;
+                    }
+                    (Err(why), None) => {
                         let claim = format!("included {other}: {why}");
                         return Err(sources.complaint(Wrong::at(place, claim)));
                     }
@@ -77,9 +97,18 @@ fn read_file(
     Ok(())
 }
 
+const FALLS_BACK: &str =
+    "the included file is not here, so its fallback is taken; the cluster may have that file";
+
+/// `file:/etc/x` and `file:///etc/x` are `/etc/x`.
+fn without_scheme(href: &str) -> &str {
+    href.strip_prefix("file://").or_else(|| href.strip_prefix("file:")).unwrap_or(href)
+}
+
 enum Step {
     Property(Property),
-    Include { href: String, place: Place, fallback: Option<Vec<Property>> },
+    Include(Include),
+    Ignored(Place, String),
 }
 
 /// Where the parser stands.
@@ -89,14 +118,15 @@ struct State {
     open: Vec<String>,
     property: Option<Property>,
     text: String,
-    include: Option<Include>,
+    /// A fallback may include another file.
+    includes: Vec<Include>,
     roots: usize,
 }
 
 struct Include {
     href: String,
     place: Place,
-    fallback: Option<Vec<Property>>,
+    fallback: Option<Vec<Step>>,
 }
 
 fn parse(source: usize, text: &str) -> Result<Vec<Step>, Wrong> {
@@ -197,7 +227,13 @@ impl State {
             Ok(Some(value.map_err(|error| wrong(error.to_string()))?.into_owned()))
         };
         match name.as_str() {
+            "name" if self.property.is_none() => {
+                self.push(Step::Ignored(place, "a <name> outside <property> sets nothing".into()));
+            }
             "property" => {
+                if let Some(outer) = self.property.take().filter(|outer| !outer.name.is_empty()) {
+                    self.ignore(&outer, "another <property> begins within it");
+                }
                 self.property = Some(Property {
                     name: attribute("name")?.unwrap_or_default(),
                     value: attribute("value")?.unwrap_or_else(|| ABSENT.to_string()),
@@ -209,10 +245,10 @@ impl State {
                 let href = attribute("href")?.ok_or_else(|| {
                     Wrong::at(place, "an include without href").hint("nothing would be included")
                 })?;
-                self.include = Some(Include { href, place, fallback: None });
+                self.includes.push(Include { href, place, fallback: None });
             }
             "fallback" => {
-                if let Some(include) = &mut self.include {
+                if let Some(include) = self.includes.last_mut() {
                     include.fallback = Some(Vec::new());
                 }
             }
@@ -240,25 +276,36 @@ impl State {
         let text = std::mem::take(&mut self.text);
         match (name.as_str(), &mut self.property) {
             ("name", Some(property)) => property.name = text.trim().to_string(),
-            ("value", Some(property)) => property.value = text,
-            ("final", Some(property)) => property.is_final = text == "true",
-            ("property", _) => {
-                let Some(property) = self.property.take() else { return };
-                if property.name.is_empty() || property.value == ABSENT {
-                    return;
-                }
-                match self.include.as_mut().and_then(|include| include.fallback.as_mut()) {
-                    Some(fallback) => fallback.push(property),
-                    None => self.steps.push(Step::Property(property)),
-                }
+            ("value", Some(property)) if !text.is_empty() || property.value == ABSENT => {
+                property.value = text
             }
+            ("final", Some(property)) => property.is_final = text == "true",
+            ("property", _) => match self.property.take().filter(|one| !one.name.is_empty()) {
+                Some(one) if one.value != ABSENT => self.push(Step::Property(one)),
+                // It sets nothing, and nobody after it may.
+                Some(one) if one.is_final => {
+                    self.push(Step::Property(Property { value: String::new(), ..one }))
+                }
+                Some(one) => self.ignore(&one, "it has no <value>"),
+                None => {}
+            },
             ("include", _) => {
-                if let Some(Include { href, place, fallback }) = self.include.take() {
-                    self.steps.push(Step::Include { href, place, fallback });
+                if let Some(include) = self.includes.pop() {
+                    self.push(Step::Include(include));
                 }
             }
             _ => {}
         }
+    }
+
+    fn ignore(&mut self, property: &Property, why: &str) {
+        let note = format!("{} is not set: {why}", shortened(&property.name));
+        self.push(Step::Ignored(property.place, note));
+    }
+
+    fn push(&mut self, step: Step) {
+        let fallback = self.includes.last_mut().and_then(|include| include.fallback.as_mut());
+        fallback.unwrap_or(&mut self.steps).push(step);
     }
 }
 

@@ -408,7 +408,7 @@ fn what_was_read_otherwise_than_written_is_noted() {
     expect![[r#"
         core-site.xml:2: fs.defaultFs is not fs.defaultFS: Hadoop reads neither host nor nameservice
         core-site.xml:3: only ',' parts this list: as written, no controller ever reaches what is run together; imported as if it were parted
-        core-site.xml:3: z2 of ha.zookeeper.quorum: no voter of zoo.cfg
+        core-site.xml:3: z2 of ha.zookeeper.quorum: no voter of zoo.cfg; controllers are taken to reach all voters, as by a balancer (--hosts tells of a host's other names)
         hdfs-site.xml:2: no dfs.client.failover.proxy.provider.ns: clients of these files do not know how to fail over
         hdfs-site.xml:8: dfs.ha.nn.not-become-active-in-safemode stands again: the later "yes" wins
         hdfs-site.xml:8: dfs.ha.nn.not-become-active-in-safemode: neither true nor false: the stock value is taken

@@ -274,3 +274,53 @@ fn the_files_of_an_observer_make_one_namenode_an_observer() {
         assert!(matches!(promoted, Group::Process(name) if name != expected), "{promoted:?}");
     }
 }
+
+/// What `HdfsConfiguration` 3.4.1 makes of such files; none: the stock value.
+#[test]
+fn odd_elements_are_read_as_hadoop_reads_them() {
+    const KEY: &str = "ha.zookeeper.session-timeout.ms";
+    let with = |rest: &str| format!("<property><name>{KEY}</name>{rest}</property>");
+    let is = |ms: u32| with(&format!("<value>{ms}</value>"));
+    let include = |href: &str, or: &str| {
+        format!("<xi:include href='{href}'><xi:fallback>{or}</xi:fallback></xi:include>")
+    };
+    let file = |body: &str| format!("<configuration>{body}</configuration>");
+    let (sealed, other) = (with("<final>true</final>"), file(&is(8000)));
+    for (body, read, note) in [
+        (sealed.clone() + &is(7000), None, Some("is final")),
+        (is(6000) + &sealed + &is(7000), Some(6000), Some("is final")),
+        (with("<value>6000</value><final> true </final>") + &is(7000), Some(7000), None),
+        (with("<value>6000</value><value/>"), Some(6000), None),
+        (with("<vaule>6000</vaule>"), None, Some("has no <value>")),
+        (with("<value>6000</value><property name='a' value='b'/>"), None, Some("within it")),
+        (is(6000).replace("property", "proprety"), None, Some("outside <property>")),
+        (include("file:///etc/x.xml", &is(6000)), Some(8000), None),
+        (include("no.xml", &(is(6000) + &include("nor.xml", ""))), Some(6000), Some("fallback")),
+        (include("/etc/x.xml", &include("no.xml", &is(6000))), Some(8000), None),
+    ] {
+        let imported = imported(&[], &[("core-site.xml", &file(&body)), ("/etc/x.xml", &other)]);
+        let value = imported.toml.split_once(&format!("\"{KEY}\" = "));
+        assert_eq!(value.map(|(_, rest)| rest[..4].parse().expect("ms")), read, "{body}");
+        note.into_iter().for_each(|note| assert_noted(&imported, note));
+    }
+}
+
+#[test]
+fn a_slip_does_not_pass_for_another_cluster() {
+    let twice =
+        |key: &str| pair_and(&[(&format!("{key}.ns.a"), "h:1"), (&format!("{key}.ns.b"), "H:1")]);
+    for (site, why) in [
+        (pair_and(&[]).replace(SHARED, "dfs.namenode.shared.edit.dir"), "share no edits"),
+        (pair_and(&[]).replace(SHARED, &format!("{SHARED}.mycluster")), "share no edits"),
+        (pair_and(&[("dfs.internal.nameservices", "old")]), "unknown nameservice \"old\""),
+        (twice("dfs.namenode.rpc-address"), "a has this address"),
+        (twice("dfs.namenode.servicerpc-address"), "a has this address"),
+        (pair_and(&[("ha.zookeeper.session-timeout.ms", "${x}")]), "its variable no value"),
+    ] {
+        let refused = import_files(&[("hdfs-site.xml", &site)]);
+        assert!(refused.as_ref().is_err_and(|said| said.contains(why)), "{why}: {refused:?}");
+    }
+    assert_noted(&imported(&[], &[("hosts", "10.0.0.1 /r1\n")]), "its racks are left out");
+    let provider = ("dfs.client.failover.proxy.provider.ns", "a.IPFailoverProxyProvider");
+    assert_noted(&imported(&[provider], &[]), "not modelled; Configured");
+}

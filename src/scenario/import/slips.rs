@@ -1,0 +1,58 @@
+//! Slips: copied or mistyped lines by which another cluster would be imported than was meant.
+//!
+//! Here: ids that nobody listed, a journal under a wrong key, one address for two NameNodes.
+//! Never here: what is unwise in a cluster that can be built (`check`).
+//! Modelled on: Hadoop 3.4.1 `DFSUtil.getParentNameServices`, `getSuffixIDs`.
+
+use std::collections::BTreeMap;
+
+use super::super::complaint::{Wrong, distance, shortened};
+use super::cluster::{RPC, SHARED};
+use super::host_and_port;
+use super::resources::Resources;
+
+/// DataNodes end with "Unknown nameservice".
+pub(super) fn internal_are_listed(keys: &Resources, listed: &[String]) -> Result<(), Wrong> {
+    let Some(set) = keys.set.get("dfs.internal.nameservices") else { return Ok(()) };
+    if listed.iter().chain([&set.value]).any(|text| text.contains("${")) {
+        return Ok(());
+    }
+    let mut names = set.value.split(',').map(str::trim).filter(|name| !name.is_empty());
+    let Some(name) = names.find(|name| listed.iter().all(|known| known != name)) else {
+        return Ok(());
+    };
+    let claim = format!("{}: unknown nameservice \"{}\"", set.name, shortened(name));
+    Err(Wrong::at(set.place, claim).hint("expected some of dfs.nameservices"))
+}
+
+/// Files without a journal pass for a client's, of whose servers nothing is checked.
+pub(super) fn no_journal_was_meant(keys: &Resources) -> Result<(), Wrong> {
+    // A suffix may follow.
+    let is_near = |key: &str| {
+        let stem = key.get(..SHARED.len()).unwrap_or(key);
+        stem.len().abs_diff(SHARED.len()) <= 2 && distance(stem, SHARED) <= 2
+    };
+    let meant = keys.set.iter().find(|(key, set)| !set.value.is_empty() && is_near(key));
+    let Some((key, set)) = meant else { return Ok(()) };
+    let claim = format!("{}: by this key the NameNodes share no edits", shortened(key));
+    let hint = format!("expected {SHARED}, bare or with a nameservice of dfs.nameservices");
+    Err(Wrong::at(set.place, claim).hint(hint))
+}
+
+/// Who calls the one would reach the other.
+pub(super) fn addresses_differ(keys: &Resources, group: &str, ids: &[String]) -> Result<(), Wrong> {
+    for key in [RPC, "dfs.namenode.servicerpc-address"] {
+        let mut owners = BTreeMap::new();
+        for id in ids {
+            let Some(set) = keys.set.get(&format!("{key}.{group}.{id}")) else { continue };
+            let is_anybodys = set.value.contains("${")
+                || matches!(host_and_port(&set.value), ("" | "0.0.0.0", _) | (_, Some("0")));
+            let other = owners.insert(set.value.to_lowercase(), id);
+            if let Some(other) = other.filter(|other| *other != id && !is_anybodys) {
+                let claim = format!("{}: {other} has this address already", shortened(&set.name));
+                return Err(Wrong::at(set.place, claim).hint(format!("expected the host of {id}")));
+            }
+        }
+    }
+    Ok(())
+}
