@@ -135,6 +135,11 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
         design.all_of(PROVIDER).find(|said| said.key == key && !said.value.is_empty())
     {
         let finding = Finding::about(&NO_PROVIDER, Some(said));
+        if said.value.starts_with("org.apache.hadoop.yarn.") {
+            let consequence = "This class is YARN's: every client with this file fails with \
+                               \"Couldn't create proxy provider\".";
+            return Some(finding.says(consequence, format!("{key} = {PACKAGE}.{CONFIGURED}")));
+        }
         if let Some(meant) = class_meant(&said.value) {
             let consequence = "Hadoop has no such class: every client with this file fails.";
             let class = format!("{PACKAGE}.{meant}");
@@ -178,11 +183,11 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
 }
 
 /// Hadoop's own provider that a class is but for a slip, or for its package. Vendors put theirs
-/// into the same package, under names that begin otherwise; YARN's exist too.
+/// into the same package, under names that begin otherwise.
 fn class_meant(class: &str) -> Option<&'static str> {
     let (package, name) = class.rsplit_once('.')?;
     let is_right = package == PACKAGE && CLASSES.contains(&name);
-    if is_right || !class.starts_with("org.apache.hadoop.") || package.contains(".yarn") {
+    if is_right || !class.starts_with("org.apache.hadoop.") {
         return None;
     }
     let near = nearest(name, CLASSES)?;
@@ -197,7 +202,7 @@ fn default_fs<'a>(design: &Design<'a>) -> Option<(&'a Said, &'a str)> {
     Some((said, host_and_port(authority).0))
 }
 
-/// Nearly a nameservice, and nothing that the files know: it has no provider either.
+/// Meant for a nameservice, and nothing that the files know: it has no provider either.
 fn misspelt(design: &Design<'_>) -> Option<Finding> {
     let ((said, name), ids) = (default_fs(design)?, nameservices(design));
     let is_host = design.of_role("namenode").any(|nn| same_host(design.host(nn), said.host(name)));
@@ -205,7 +210,10 @@ fn misspelt(design: &Design<'_>) -> Option<Finding> {
     if is_host || has_provider || ids.contains(name) || name.contains('.') {
         return None;
     }
-    let near = nearest(name, &Vec::from_iter(ids.iter().map(String::as_str)))?;
+    // Left over from Apache's manual, or from Cloudera's; any other name may be a router's.
+    let first = ids.first().filter(|_| ["mycluster", "nameservice1"].contains(&name));
+    let near = nearest(name, &Vec::from_iter(ids.iter().map(String::as_str)))
+        .or(first.map(String::as_str))?;
     Some(Finding::about(&NO_PROVIDER, Some(said)).says(
         format!(
             "There is no nameservice \"{name}\": unless a host has that name, every path without a \

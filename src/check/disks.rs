@@ -5,9 +5,12 @@
 //! Modelled on: ZooKeeper `FileTxnLog.commit`, `FileTxnSnapLog`; Hadoop `JournalNode`,
 //! `NNStorageRetentionManager`.
 
+use std::collections::BTreeSet;
+
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
 use super::drill::{Drill, Load, Shows, fault, hadoop, zookeeper};
+use super::failover::works;
 use super::finding::{Finding, Rule, Severity};
 use super::voters;
 use crate::engine::time::SimDuration;
@@ -29,7 +32,7 @@ const TRUST_EMPTY: Rule = Rule {
 const TEMPORARY: Rule = Rule {
     id: "disks/temporary-directory",
     severity: Severity::Warning,
-    title: "data that must last lie below /tmp",
+    title: "data that must last lie below /tmp, or in memory",
     because: "/tmp is emptied by a reboot, or by a job that removes old files; Hadoop's stock \
               directories lie there (C08)",
 };
@@ -53,11 +56,26 @@ const FEW_EDITS: Rule = Rule {
     because: "a checkpoint purges all but dfs.namenode.num.extra.edits.retained; who was down \
               meanwhile finds a gap and ends itself (C13)",
 };
+const FEW_DIRECTORIES: Rule = Rule {
+    id: "disks/too-few-directories",
+    severity: Severity::Lethal,
+    title: "more directories of edits must work than there are",
+    because: "the shared journal and required directories do not count towards \
+              dfs.namenode.edits.dir.minimum (NameNodeResourcePolicy)",
+};
 
 pub(super) const FAMILY: Family = Family {
     name: "disks",
     about: "whether what was acknowledged survives a power loss or a reboot",
-    rules: &[&NO_SYNC, &TRUST_EMPTY, &TEMPORARY, &DIRECTORY, &ONE_REPLICA, &FEW_EDITS],
+    rules: &[
+        &NO_SYNC,
+        &TRUST_EMPTY,
+        &TEMPORARY,
+        &DIRECTORY,
+        &ONE_REPLICA,
+        &FEW_EDITS,
+        &FEW_DIRECTORIES,
+    ],
     find,
 };
 
@@ -78,6 +96,9 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.extend(one_replica(design));
     }
     found.extend(design.nameservices().iter().filter_map(|service| few_edits(design, service)));
+    found.extend(
+        design.nameservices().iter().filter_map(|service| few_directories(design, service)),
+    );
     found
 }
 
@@ -128,9 +149,38 @@ fn snapshots_lost(design: &Design<'_>) -> Option<Drill> {
     Some(drill.advice(vec![zookeeper(TRUST, "false")]))
 }
 
-fn below_tmp(path: &str) -> bool {
+/// The local directories of a list, each as the path that it means.
+pub(super) fn directories(list: &str) -> Vec<&str> {
+    let all =
+        list.split(',').map(|one| one.trim().trim_start_matches("file://").trim_end_matches('/'));
+    all.filter(|one| !one.is_empty() && !one.starts_with("qjournal://")).collect()
+}
+
+fn few_directories(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    let reads = |key: &str| design.reads(service.namenodes[0], key);
+    let [edits, required, least] =
+        ["", ".required", ".minimum"].map(|rest| reads(&format!("dfs.namenode.edits.dir{rest}")));
+    let edits = edits.text.replacen(&format!("${{{IMAGES}}}"), &reads(IMAGES).text, 1);
+    let required = BTreeSet::from_iter(directories(&required.text));
+    let optional = directories(&edits).iter().filter(|one| !required.contains(*one)).count();
+    let is_unknown = edits.split(',').any(|one| one.contains("${") && !one.contains('/'));
+    if is_unknown || !(1..least.text.parse().ok()?).contains(&optional) {
+        return None;
+    }
+    let finding = Finding::about(&FEW_DIRECTORIES, design.written(&least)).says(
+        format!("Of those that count there are {optional}: whoever becomes active ends itself."),
+        format!("{} = 1", design.name_of(&least)),
+    );
+    let drill = Drill::new("all daemons start", Load::Writers(service.name), &[], Shows::Outage);
+    let drill = drill.advice(vec![hadoop(&least.name, "1")]);
+    Some(Finding { drill: works(design, service).then_some(drill), ..finding })
+}
+
+fn is_temporary(path: &str) -> bool {
     let path = path.trim().trim_start_matches("file://").trim_start_matches("file:");
-    path == "/tmp" || path.starts_with("/tmp/")
+    let below = ["/tmp", "/dev/shm", "/run", "/var/run"].map(|root| path.strip_prefix(root));
+    !path.starts_with("/run/media/")
+        && below.into_iter().flatten().any(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 /// Directories of voters and images that a reboot may empty.
@@ -141,7 +191,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
     let tmp =
         design.first_of(&["hadoop.tmp.dir"]).map_or("/tmp/hadoop-${user.name}", |tmp| &tmp.value);
     let resolved = |path: &str| path.replace("${hadoop.tmp.dir}", tmp);
-    let lost = |text: &str| text.split(',').all(|path| below_tmp(&resolved(path)));
+    let lost = |text: &str| text.split(',').all(|path| is_temporary(&resolved(path)));
     let written = |key: &str| design.all_of(key).find(|said| lost(&said.value));
     let empty = |who: &str| {
         format!(
@@ -174,7 +224,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let stock = "/tmp/hadoop/dfs/journalnode";
         let finding = directory(JOURNALS, stock, ("A JournalNode", "/data/journal"));
         let wiped = [fault("disk-wipe", "journalnode", "10s", "30s")];
-        let injury = "all JournalNodes reboot and find /tmp empty";
+        let injury = "all JournalNodes reboot and find the directory empty";
         let drill = Drill::new(injury, Load::Writers(service.name), &wiped, Shows::Outage);
         found.extend(finding.map(|finding| finding.shown_by(drill)));
     }
@@ -182,7 +232,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let stock = "${hadoop.tmp.dir}/dfs/name";
         let finding = directory(IMAGES, stock, ("A NameNode", "/data/1/nn,/data/2/nn"));
         let wiped = [fault("disk-wipe", "namenode", "10s", "30s")];
-        let injury = "all NameNodes reboot and find /tmp empty";
+        let injury = "all NameNodes reboot and find the directory empty";
         let drill = Drill::new(injury, Load::Writers(service.name), &wiped, Shows::Outage);
         // In a scenario a single one finds its image elsewhere.
         let alone = service.namenodes.len() == 1;
@@ -190,7 +240,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
     }
     if let Some(said) = written("dataDir").or_else(|| written("dataLogDir")) {
         let lost = [fault("disk-wipe", "zookeeper", "10s", "20s")];
-        let injury = "all ZooKeeper servers reboot and find /tmp empty";
+        let injury = "all ZooKeeper servers reboot and find the directory empty";
         let drill = Drill::new(injury, Load::Ensemble, &lost, Shows::Forgotten);
         let finding = about(said, "A ZooKeeper server", "/var/lib/zookeeper");
         found.push(finding.shown_by(drill));

@@ -49,6 +49,8 @@ pub enum Shows {
     Failover,
     /// It does not move although it was to.
     NoFailover,
+    /// A controller takes so long to fence the old active.
+    Fencing(SimDuration),
     /// A daemon ends itself.
     Exit,
     /// A deposed NameNode answers reads.
@@ -367,6 +369,7 @@ impl Drill {
                 };
                 (least <= span, format!("calls fail or hang for {} s{more}", seconds(span)))
             }
+            Shows::Fencing(least) => fencing(record, least),
             Shows::FailedCalls => {
                 let failed = found.map_or(0, |one| one.measure.failed);
                 (0 < failed, counted(failed, "call fails", "calls fail"))
@@ -508,6 +511,17 @@ fn dead_kept(record: &Record, least: SimDuration) -> (bool, String) {
     }
 }
 
+/// From the beginning of the first fencing to the next promotion.
+fn fencing(record: &Record, least: SimDuration) -> (bool, String) {
+    let begun = record.timeline.iter().find(|line| line.what.starts_with("begins to fence"));
+    let Some(begun) = begun else { return (false, "nobody is fenced".to_string()) };
+    let mut later = record.timeline.iter().filter(|line| begun.at <= line.at);
+    let ended = later.find(|line| line.what.starts_with("begins its transition to active"));
+    let (end, more) = ended.map_or((record.ended_at, ", until the run ends"), |line| (line.at, ""));
+    let span = end.since(begun.at);
+    (least <= span, format!("fencing takes {} s{more}", seconds(span)))
+}
+
 /// From the first image that anybody saves until the active NameNode has one.
 fn image_late(record: &Record, least: SimDuration) -> (bool, String) {
     let mut saved = record.timeline.iter().filter(|line| line.what.starts_with("has an image"));
@@ -544,6 +558,7 @@ fn counted(count: u64, one: &str, many: &str) -> String {
 pub(super) fn seconds(span: SimDuration) -> String {
     let tenths = span.as_nanos().saturating_add(50_000_000) / 100_000_000;
     match (tenths / 10, tenths % 10) {
+        (0, 0) => SimDuration::from_millis(span.as_millis()).to_string(),
         (whole @ 0..10, part) if part != 0 => format!("{whole}.{part}"),
         (whole, part) => (whole + u64::from(5 <= part)).to_string(),
     }
@@ -557,6 +572,7 @@ mod tests {
     fn spans_for_people() {
         let said = [2_440, 9_960, 10_400, 120_500, 40_000].map(SimDuration::from_millis);
         assert_eq!(said.map(seconds), ["2.4", "10", "10", "121", "40"]);
+        assert_eq!([0, 30].map(SimDuration::from_millis).map(seconds), ["0", "0.03"]);
     }
 
     #[test]

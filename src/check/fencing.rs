@@ -7,7 +7,7 @@
 use super::design::{Design, Nameservice};
 use super::drill::{ACTIVE, Drill, Load, Shows, fault, hadoop};
 use super::finding::{Finding, Rule, Severity};
-use super::timeouts::HEALTH;
+use super::timeouts::waits::replaces_within;
 use super::{Family, clients};
 use crate::engine::time::SimDuration;
 use crate::scenario::Said;
@@ -136,10 +136,11 @@ pub(super) fn lacks_method(design: &Design<'_>, service: &Nameservice<'_>) -> bo
 
 /// Whether the controllers find methods that they can read, and so start.
 pub(super) fn is_read(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
-    each(design, service).iter().all(|fencing| {
-        let is_read = |method: &Method| !matches!(method, Method::Unreadable(_));
-        !fencing.methods.is_empty() && fencing.methods.iter().all(is_read)
-    })
+    each(design, service).iter().all(|fencing| are_read(&fencing.methods))
+}
+
+fn are_read(methods: &[Method]) -> bool {
+    !methods.is_empty() && !methods.iter().any(|method| matches!(method, Method::Unreadable(_)))
 }
 
 /// Whether a dead active on a host that answers can be fenced.
@@ -178,7 +179,10 @@ fn each<'a>(design: &'a Design<'a>, service: &'a Nameservice<'a>) -> Vec<Fencing
         // A controller has copied its own NameNode's value over the bare key.
         let reads = |namenode: &&Placed| design.controller_reads(namenode, METHODS);
         let mut suffixed = [namenode].into_iter().chain(&service.namenodes).map(reads);
-        let text = suffixed.find(|text| text.name != METHODS).unwrap_or_else(|| reads(namenode));
+        // But one that finds nothing to read for its own does not start (`checkFencingConfigured`).
+        let own = reads(namenode);
+        let starts = are_read(&methods(&own.text));
+        let text = suffixed.find(|text| starts && text.name != METHODS).unwrap_or(own);
         match ways.iter_mut().find(|(known, _)| *known == text) {
             Some((_, names)) => names.push(&namenode.name),
             None => ways.push((text, vec![namenode.name.as_str()])),
@@ -428,8 +432,8 @@ impl Fencing<'_> {
         );
         // Else nobody takes over from one that is paused.
         let [one, other, ..] = self.service.namenodes[..] else { return Some(finding) };
-        let patience = self.design.controller_reads(one, HEALTH).span.unwrap_or_default();
-        if patience.is_zero() || SimDuration::from_secs(90) < patience || one.host == other.host {
+        let is_late = !replaces_within(self.design, self.service, SimDuration::from_secs(95));
+        if is_late || !is_read(self.design, self.service) || one.host == other.host {
             return Some(finding);
         }
         let paused = [fault("pause", "active-namenode", "10s", "100s")];

@@ -244,7 +244,9 @@ fn finding(
         "{run} {at} {kind} {name}. When it is lost{while_active}, nobody takes over until it is \
          back."
     );
+    let apart = format!("a NameNode {at} another {kind}, and a majority of each quorum as well");
     let instead = match kind {
+        _ if others.is_empty() => &apart,
         "host" => "so many voters on other hosts that a majority is left without this one",
         "rack" => "voters in three racks, no rack with half of them",
         "region" => "voters in three cities, no city with half of them",

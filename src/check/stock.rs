@@ -6,8 +6,10 @@
 
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
-use super::drill::{Drill, Load, Shows, fault, hadoop};
+use super::disks::directories;
+use super::drill::{Drill, Load, Shows, fault, hadoop, seconds};
 use super::finding::{Finding, Rule, Severity};
+use super::timeouts::waits::is_quick_without_a_host;
 use super::{clients, failover, fencing};
 use crate::engine::time::SimDuration;
 
@@ -16,7 +18,6 @@ const IN_PROGRESS: &str = "dfs.ha.tail-edits.in-progress";
 const ROLL: &str = "dfs.ha.log-roll.period";
 const RPC: &str = "ipc.client.rpc-timeout.ms";
 const CONNECT: &str = "ipc.client.connect.timeout";
-const SESSION: &str = "ha.zookeeper.session-timeout.ms";
 const PROVIDER: &str = "dfs.client.failover.proxy.provider";
 const DEFAULT_FS: &str = "fs.defaultFS";
 const EDITS: &str = "dfs.namenode.edits.dir";
@@ -27,8 +28,8 @@ const BEHIND: Rule = Rule {
     id: "stock/standby-behind",
     severity: Severity::Note,
     title: "the standby is minutes behind",
-    because: "it reads finished segments only, looks every 60 s, and has the active finish one \
-              every 120 s (EditLogTailer)",
+    because: "by stock it reads finished segments only, looks every 60 s, and has the active \
+              finish one every 120 s (EditLogTailer)",
 };
 const BESIDE_IMAGES: Rule = Rule {
     id: "stock/edits-beside-images",
@@ -62,7 +63,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 
 fn behind(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let [period, open] = [PERIOD, IN_PROGRESS].map(|key| design.reads(service.namenodes[0], key));
-    if !period.stock || open.text == "true" {
+    let looks = period.span.filter(|span| SimDuration::from_secs(60) < *span);
+    if looks.is_none() && (!period.stock || open.text == "true") {
         return None;
     }
     let place = design.first_of(&["dfs.ha.namenodes", "namenode"]);
@@ -70,7 +72,14 @@ fn behind(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
         Some(roll) if SimDuration::from_secs(120) < roll => "all edits since the log was rolled",
         Some(_) | None => "up to three minutes of edits",
     };
-    let finding = Finding::missing(&BEHIND, place).says(
+    let (finding, edits) = match looks {
+        Some(span) => (
+            Finding::about(&BEHIND, design.written(&period)),
+            format!("all edits since it last looked, which it does every {} s", seconds(span)),
+        ),
+        None => (Finding::missing(&BEHIND, place), edits.to_string()),
+    };
+    let finding = finding.says(
         format!(
             "At a failover the next active first reads {edits}. Nothing is lost; with many edits \
              it takes its time."
@@ -89,12 +98,8 @@ fn behind(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
 
 /// Whether a directory of edits is one of images, too.
 fn share(edits: &str, images: &str) -> bool {
-    let listed = |text: &str| -> Vec<String> {
-        let all = text.split(',').map(|one| one.trim().trim_start_matches("file://"));
-        all.map(|one| one.trim_end_matches('/').to_string()).collect()
-    };
-    let images = listed(images);
-    listed(edits).iter().any(|one| *one == format!("${{{IMAGES}}}") || images.contains(one))
+    let images = directories(images);
+    directories(edits).iter().any(|one| *one == format!("${{{IMAGES}}}") || images.contains(one))
 }
 
 fn images(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
@@ -137,8 +142,7 @@ fn waiting(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
         return None;
     }
     // The advice is for clients that stay until a failover of ordinary length is over.
-    let session = design.controller_reads(service.namenodes[0], SESSION);
-    let slow = session.span.is_some_and(|span| SimDuration::from_secs(30) < span);
+    let slow = !is_quick_without_a_host(design, service);
     let hedging = design.reads(service.namenodes[0], PROVIDER).text.contains("Hedging");
     if slow || hedging || clients::impatient(design, service).is_some() {
         return None;

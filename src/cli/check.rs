@@ -15,8 +15,10 @@ use super::import::UpstreamArgs;
 use super::{Failure, Outcome, lines};
 use crate::campaign::pool::Pool;
 use crate::check::{Checked, Design, Finding, Origin, Severity, check};
+use crate::report::told::{self, Told};
 use crate::report::{self, check_json, check_text};
 use crate::runner::{Record, Session, Watch};
+use crate::scenario::complaint::Complaint;
 use crate::scenario::import::{Files, Imported, import};
 use crate::scenario::{Document, FileReader, Loaded, Said, Scenario, Vocabulary, load};
 use crate::systems::Registry;
@@ -118,8 +120,8 @@ impl Subject {
             return Ok(Subject { path, title, imported: None, sets, words });
         }
         let files = args.upstream.files().unwrap_or_default();
-        let imported = import(&files, &Disk, &words)
-            .map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
+        let imported =
+            import(&files, &Disk, &words).map_err(|why| refused(&why, &files, args.format))?;
         let all = files.flags().into_iter().filter(|(flag, _)| *flag != "--hosts");
         let title = all.map(|(_, path)| path).collect::<Vec<_>>().join(", ");
         let path = IMPORTED.to_string();
@@ -169,11 +171,7 @@ impl Subject {
             run.extend([word("--set"), set.clone()]);
         }
         let Some((files, _)) = &self.imported else { return quoted(&run) };
-        let mut import = vec![word("hadr"), word("import")];
-        let profile = files.profile.iter().map(|profile| ("--profile", profile.as_str()));
-        for (flag, value) in files.flags().into_iter().chain(profile) {
-            import.extend([word(flag), word(value)]);
-        }
+        let mut import = with_files("import", files);
         import.extend([word("-o"), self.path.clone()]);
         format!("{} && {}", quoted(&import), quoted(&run))
     }
@@ -201,6 +199,33 @@ impl Subject {
         }
         Ok(())
     }
+}
+
+/// The words of a command that reads these.
+fn with_files(command: &str, files: &Files) -> Vec<String> {
+    let profile = files.profile.iter().map(|profile| ("--profile", profile.as_str()));
+    let flags = files.flags().into_iter().chain(profile).flat_map(|(flag, path)| [flag, path]);
+    Vec::from_iter(["hadr", command].into_iter().chain(flags).map(str::to_string))
+}
+
+/// Files that cannot be imported are marked at their line too: most start no daemon.
+fn refused(why: &Complaint, files: &Files, format: Form) -> Failure {
+    let claim = Vec::from_iter([&*why.claim].into_iter().chain(why.hint.as_deref())).join("; ");
+    let told = [Told {
+        name: why.file.clone(),
+        file: why.file.clone(),
+        line: why.line.max(1),
+        property: Some("import/refused".to_string()),
+        fingerprint: why.claim.clone(),
+        claim,
+        reproduce: quoted(&with_files("check", files)),
+    }];
+    match format {
+        Form::Sarif => print(&report::pretty(&told::sarif(&told))),
+        Form::Github => print(&told::annotations(&told)),
+        Form::Text | Form::Json => {}
+    }
+    Failure::BadInput(why.to_string())
 }
 
 /// What is lethal in some files and not in their scenario, which runs as if it were mended.

@@ -97,6 +97,19 @@ fn findings(changes: &[&str], words: &Vocabulary) -> Vec<Finding> {
 /// Changes, the rule that speaks of them, what it says, and (after a `!`) what it does not say.
 const FOUND: &[(&[&str], &str, &[&str])] = &[
     // One danger, spelt otherwise.
+    (&["dfs.journalnode.edits.dir = /dev/shm/jn"], "disks/temporary-directory", &[]),
+    (&["dfs.ha.tail-edits.period = 60000"], "stock/standby-behind", &["every 60000 s"]),
+    (&["fs.defaultFS = hdfs://mycluster"], "clients/no-proxy-provider", &["= hdfs://ns1"]),
+    (
+        &["dfs.client.failover.proxy.provider.ns1 = org.apache.hadoop.yarn.client.AProvider"],
+        "clients/no-proxy-provider",
+        &["YARN's"],
+    ),
+    (
+        &["!dfs.ha.fencing.methods", "dfs.ha.fencing.methods.ns1.nn1 = shell(true)"],
+        "fencing/missing",
+        &["beside nn2"],
+    ),
     (&["zoo.dataLogDir = /tmp/log"], "disks/temporary-directory", &["dataLogDir = /var/lib"]),
     (&["dfs.namenode.name.dir = file:/tmp/nn"], "disks/temporary-directory", &["A NameNode"]),
     (&["dfs.image.transfer.bandwidthPerSec = 1m"], "timeouts/image-slow", &["171 minutes"]),
@@ -323,6 +336,9 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
 
 /// Changes that a rule has nothing to say of.
 const SPARED: &[(&[&str], &str)] = &[
+    (&["dfs.journalnode.edits.dir = /runs/jn"], "disks/temporary-directory"),
+    (&["fs.defaultFS = hdfs://router"], "clients/no-proxy-provider"),
+    (&["zoo.syncLimit = 20"], "timeouts/sync-limit-long"),
     (&["dfs.replication.interval = 1"], "disks/one-replica"),
     (&["fs.defaultFS = hdfs://ns1:8020"], "clients/no-proxy-provider"),
     (&["dfs.namenode.http-address.ns1.nn2 = H2:9870"], "names/one-namenode-two-hosts"),

@@ -5,6 +5,8 @@
 //! Modelled on: Hadoop `HealthMonitor`, `QuorumCall`, `ipc.Client`; ZooKeeper
 //! `ZooKeeperServer.processConnectRequest`.
 
+pub(super) mod waits;
+
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
 use super::drill::{Drill, Load, Shows, fault, hadoop, seconds, zookeeper};
@@ -15,7 +17,7 @@ use crate::scenario::Said;
 use crate::scenario::said::Reads;
 
 pub(super) const SESSION: &str = "ha.zookeeper.session-timeout.ms";
-pub(super) const HEALTH: &str = "ha.health-monitor.rpc-timeout.ms";
+const HEALTH: &str = "ha.health-monitor.rpc-timeout.ms";
 const INTERVAL: &str = "ha.health-monitor.check-interval.ms";
 const WRITE: &str = "dfs.qjournal.write-txns.timeout.ms";
 const RPC: &str = "ipc.client.rpc-timeout.ms";
@@ -138,6 +140,10 @@ pub(super) const FAMILY: Family = Family {
         &HEALTH_SHORT,
         &HEALTH_ENDLESS,
         &HEALTH_RARE,
+        &waits::HEALTH_LONG,
+        &waits::GRACEFUL_ENDLESS,
+        &waits::GRACEFUL_LONG,
+        &waits::SYNC_LONG,
         &WRITE_SHORT,
         &CALL_SHORT,
         &ORDER,
@@ -181,6 +187,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
             found.extend(view.session_long());
             found.extend(view.health());
             found.extend(view.health_rare());
+            found.extend(view.health_long());
+            found.extend(view.graceful());
             found.extend(view.retry());
         }
         if service.filer.is_none() {
@@ -190,6 +198,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.extend([BANDWIDTH, BOOTSTRAP_BANDWIDTH].iter().filter_map(|key| view.image(key)));
     }
     found.extend(unlimited(design));
+    found.extend(waits::sync_long(design));
     found
 }
 

@@ -1,0 +1,158 @@
+//! Waits: limits that a failover sits out when somebody hangs or falls silent.
+//!
+//! Here: long health checks, the graceful fence, the patience of ZooKeeper's followers.
+//! Never here: limits that fire too early.
+//! Modelled on: Hadoop `FailoverController.tryGracefulFence`, `HealthMonitor`; ZooKeeper
+//! `Learner.syncWithLeader`.
+
+use super::{HEALTH, SESSION, SESSION_STOCK, View, granted, s};
+use crate::check::design::{Design, Nameservice};
+use crate::check::drill::{Drill, Load, Shows, fault, hadoop, seconds, zookeeper};
+use crate::check::failover::works;
+use crate::check::finding::{Finding, Rule, Severity};
+use crate::engine::time::SimDuration;
+use crate::scenario::said::Reads;
+
+const GRACEFUL: &str = "ha.failover-controller.graceful-fence.rpc-timeout.ms";
+const CONNECTS: &str = "ha.failover-controller.graceful-fence.connection.retries";
+/// A controller asks for a dump of its NameNode's threads before it lets go.
+const DUMP: &str = "dfs.ha.zkfc.nn.http.timeout.ms";
+
+pub(super) const HEALTH_LONG: Rule = Rule {
+    id: "timeouts/health-check-long",
+    severity: Severity::Warning,
+    title: "a NameNode that hangs is noticed late",
+    because: "its kernel keeps the connection, and its controller the lock until the check ends \
+              (HealthMonitor)",
+};
+pub(super) const GRACEFUL_ENDLESS: Rule = Rule {
+    id: "timeouts/graceful-fence-endless",
+    severity: Severity::Lethal,
+    title: "the old active is asked to step down, and waited for without end",
+    because: "0 is no limit, and no fencing method is tried before that call has failed \
+              (FailoverController.tryGracefulFence)",
+};
+pub(super) const GRACEFUL_LONG: Rule = Rule {
+    id: "timeouts/graceful-fence-long",
+    severity: Severity::Warning,
+    title: "the old active is waited for longer than a session",
+    because: "no fencing method is tried before that call has failed (C07)",
+};
+pub(super) const SYNC_LONG: Rule = Rule {
+    id: "timeouts/sync-limit-long",
+    severity: Severity::Warning,
+    title: "ZooKeeper waits for a lost leader for minutes",
+    because: "syncLimit counts ticks, not milliseconds; so long followers bear its silence, and no \
+              session ends",
+};
+
+/// Those who fear collections of very large heaps ask for as much.
+const HEALTH_MOST: SimDuration = s(300);
+/// zoo_sample.cfg has ten seconds.
+const SYNC_MOST: SimDuration = s(60);
+
+/// Whether the limits let an active NameNode that hangs be replaced within a span.
+pub(in crate::check) fn replaces_within(
+    design: &Design<'_>,
+    service: &Nameservice<'_>,
+    span: SimDuration,
+) -> bool {
+    let limit = |key| design.controller_reads(service.namenodes[0], key).span.unwrap_or_default();
+    let [health, dump, graceful] = [HEALTH, DUMP, GRACEFUL].map(limit);
+    !health.min(graceful).is_zero() && health.saturating_add(dump).saturating_add(graceful) <= span
+}
+
+/// Whether they let a failover from a lost host take about as long as it does by stock.
+pub(in crate::check) fn is_quick_without_a_host(
+    design: &Design<'_>,
+    service: &Nameservice<'_>,
+) -> bool {
+    let reads = |key| design.controller_reads(service.namenodes[0], key);
+    let session = reads(SESSION).span.max(granted(design).map(|(least, _)| least));
+    let sync = sync_limit(design).map(|(_, ticks, tick)| tick.times(ticks));
+    session.max(sync) <= Some(s(30))
+        && reads(CONNECTS).text.parse().is_ok_and(|count: u64| count <= 3)
+}
+
+impl View<'_> {
+    pub(super) fn health_long(&self) -> Option<Finding> {
+        let reads = self.design.controller_reads(self.service.namenodes[0], HEALTH);
+        let span = seconds(reads.span.filter(|span| HEALTH_MOST < *span)?);
+        let says = format!("An active NameNode that hangs keeps its role for {span} s.");
+        Some(self.when_it_hangs(&HEALTH_LONG, (&reads, "45000"), says, Shows::NoFailover))
+    }
+
+    pub(super) fn graceful(&self) -> Option<Finding> {
+        let [reads, session] = [GRACEFUL, SESSION]
+            .map(|key| self.design.controller_reads(self.service.namenodes[0], key));
+        let span = reads.span?;
+        if span.is_zero() {
+            let says = "An active NameNode that hangs is never replaced.".to_string();
+            return Some(self.when_it_hangs(
+                &GRACEFUL_ENDLESS,
+                (&reads, "5000"),
+                says,
+                Shows::NoFailover,
+            ));
+        }
+        let says = format!(
+            "When the active NameNode hangs, it is waited for {} s or more before it is fenced.",
+            seconds(span)
+        );
+        let shows = Shows::Fencing(span.min(s(120)));
+        let is_long = session.span?.max(SESSION_STOCK) < span;
+        is_long.then(|| self.when_it_hangs(&GRACEFUL_LONG, (&reads, "5000"), says, shows))
+    }
+
+    fn when_it_hangs(
+        &self,
+        rule: &'static Rule,
+        (reads, better): (&Reads, &str),
+        says: String,
+        shows: Shows,
+    ) -> Finding {
+        let finding = Finding::about(rule, self.design.written(reads));
+        let finding = finding.says(says, format!("{} = {better}", self.design.name_of(reads)));
+        let hangs = fault("stop", "active-namenode", "10s", "never");
+        let mut drill = self.drill("the active NameNode hangs", hangs, shows);
+        if rule != &HEALTH_LONG {
+            drill = drill.set("run.horizon=10m".to_string()); // the health check ends first
+        }
+        if rule == &GRACEFUL_LONG {
+            drill = drill.set(hadoop("hadr.fencing.command.span.ms", "1")); // it is timed too
+        }
+        let drill = drill.advice(vec![hadoop(&reads.name, better)]);
+        Finding { drill: works(self.design, self.service).then_some(drill), ..finding }
+    }
+}
+
+/// As it is read, in ticks, and a tick.
+fn sync_limit(design: &Design<'_>) -> Option<(Reads, u64, SimDuration)> {
+    // Fewer elect nobody, however soon they try.
+    let server = design.of_role("zookeeper").nth(2)?;
+    let (limit, tick) = (design.reads(server, "syncLimit"), design.reads(server, "tickTime").span?);
+    let ticks: u64 = limit.text.parse().ok()?;
+    Some((limit, ticks, tick))
+}
+
+pub(super) fn sync_long(design: &Design<'_>) -> Option<Finding> {
+    let (limit, ticks, tick) = sync_limit(design)?;
+    let span = tick.times(ticks);
+    let better = (s(10).as_nanos() / tick.as_nanos().max(1)).max(5);
+    if span <= SYNC_MOST || ticks <= better.saturating_mul(2) {
+        return None; // or it is the tick that is long, and sessions with it
+    }
+    let finding = Finding::about(&SYNC_LONG, design.written(&limit)).says(
+        format!(
+            "When the leader hangs or its host is lost, ZooKeeper stands still for up to {} s, and \
+             no NameNode is replaced meanwhile.",
+            seconds(span)
+        ),
+        format!("syncLimit = {better}"),
+    );
+    let hangs = [fault("stop", "zk-leader", "10s", "never")];
+    let shows = Shows::Trouble(span.scaled(9, 10).min(s(240)));
+    let drill = Drill::new("ZooKeeper's leader hangs", Load::Ensemble, &hangs, shows);
+    let drill = drill.advice(vec![zookeeper("syncLimit", &better.to_string())]);
+    Some(Finding { drill: (design.groups("zookeeper").len() == 1).then_some(drill), ..finding })
+}
