@@ -5,6 +5,8 @@
 //! smallest difference, so spans that are near enough to act on agree as well: medians within 5 %
 //! or 0.15 s, whichever is larger, and no measured value outside the simulated range by more than
 //! that. An *outcome* (recovered or not) agrees unless Fisher's test gives it less than 1 %.
+//! Smirnov's test is blind to tails, so to take more than twice as long as any simulated run is
+//! judged as such an outcome.
 //! Agreement of fewer than five runs, on either side, proves little: it is left open.
 //!
 //! Here: the two kinds of row, the rule for the whole table.
@@ -31,6 +33,8 @@ const RUNS_MIN: usize = 5;
 const NEAR: SimDuration = SimDuration::from_millis(150);
 /// Or by this part of the measured median: 5 %.
 const NEAR_PART: u64 = 20;
+/// What a busy machine may add to the shortest span.
+const FAR: SimDuration = SimDuration::from_secs(1);
 
 /// A span after the fault. What did not happen while anyone looked sorts last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -90,6 +94,17 @@ impl Spans {
             || self.simulated.last() < self.measured.first()
     }
 
+    /// Of measured values that are far beyond every simulated one; none: there is none.
+    fn tail(&self) -> Option<Match> {
+        let Seen::After(most) = *self.simulated.last()? else { return None };
+        let far = Seen::After(most.times(2).saturating_add(FAR));
+        let [measured, simulated] = [&self.measured, &self.simulated].map(|all| Count {
+            seen: all.iter().filter(|one| far < **one).count() as u64,
+            of: all.len() as u64,
+        });
+        (0 < measured.seen).then(|| judge_outcome(measured, simulated).1)
+    }
+
     fn near(&self) -> bool {
         let [real_least, real, real_most] = self.measured_at();
         let [least, _, here, _, most] = self.simulated_at();
@@ -134,6 +149,7 @@ pub fn judge_spans(table: &[&Spans]) -> Vec<Match> {
     let rejected = holm(&probabilities, LEVEL_SPANS);
     let verdict = |(spans, rejected): (&&Spans, bool)| match () {
         () if rejected && !spans.near() => Match::Disagrees,
+        () if let Some(verdict) = spans.tail() => verdict,
         () if spans.measured.len().min(spans.simulated.len()) < RUNS_MIN => Match::Open,
         // In a long table not even that is beyond chance, if both samples are small.
         () if spans.are_apart() && !spans.near() => Match::Open,
@@ -194,7 +210,7 @@ mod tests {
 
     #[test]
     fn what_a_test_cannot_refute_for_want_of_runs_is_not_confirmed() {
-        let measured = [500_000, 600_000, 700_000, 800_000, 900_000];
+        let measured = [2_500, 2_600, 2_700, 2_800, 2_900];
         assert_eq!(judge_spans(&[&spans(&measured, 1_400..1_402)]), [Match::Open]);
         let apart = spans(&measured, 1_400..1_405);
         assert_eq!(judge_spans(&[&apart]), [Match::Disagrees]);
@@ -218,6 +234,20 @@ mod tests {
         let ends = vec![Seen::After(SimDuration::from_secs(30)); 50];
         let ended = Spans::new(vec![Seen::Never; 6], ends).expect("values");
         assert_eq!(judge_spans(&[&never, &ended]), [Match::Agrees, Match::Disagrees]);
+    }
+
+    #[test]
+    fn a_few_drills_that_took_far_longer_than_any_run_do_not_agree() {
+        let with = |last: [u64; 2], every| {
+            let spans =
+                spans(&[&[1_100, 1_400, 1_700], &last[..]].concat(), (1_000..2_000).step_by(every));
+            assert!(LEVEL_SPANS < spans.distance.p);
+            judge_spans(&[&spans])[0]
+        };
+        assert_eq!(with([600_000, 900_000], 10), Match::Disagrees); // 10 pairs of 5,460
+        assert_eq!(with([1_900, 900_000], 10), Match::Open); // 5 of 105
+        assert_eq!(with([1_900, 900_000], 1), Match::Disagrees); // 5 of 1,005
+        assert_eq!(with([1_900, 3_000], 1), Match::Agrees);
     }
 
     #[test]
