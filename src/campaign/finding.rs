@@ -82,6 +82,11 @@ impl<'a> Workbench<'a> {
                 // A minority must not become a majority, which excuses any loss.
                 sets.retain(|set| !set.starts_with("topology.roles."));
             }
+            // Daemons that were moved together would fail together.
+            sets.retain(|set| {
+                let less = self.warm(&case.with(set.clone()).sets);
+                less.is_some_and(|less| less.scenario().is_placed_as(run.scenario()))
+            });
             // Nor may the design become one that fails by itself.
             let mut known = fails_alone.lock().unwrap_or_else(PoisonError::into_inner);
             let mut fails = |set: &String| {

@@ -8,6 +8,7 @@ use super::summary::{CellSummary, Quantile, ResourceSummary, Rpo, Rto, ServiceSu
 use crate::engine::time::SimDuration;
 use crate::measure::agreement::{Count, fisher};
 use crate::measure::interval::{Share, rare};
+use crate::measure::quantile::Level;
 
 /// What may not become worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -173,9 +174,9 @@ fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Co
     let services = new.services.iter().filter_map(|new| {
         let old = old.services.iter().find(|old| old.name == new.name)?;
         let (worse, claim) = match criterion {
-            Criterion::RtoP50 => slower(old, new, |one| one.rto.p50),
-            Criterion::RtoP95 => slower(old, new, |one| one.rto.p95),
-            Criterion::RtoP99 => slower(old, new, |one| one.rto.p99),
+            Criterion::RtoP50 => slower(old, new, Level::MEDIAN, |one| one.rto.p50),
+            Criterion::RtoP95 => slower(old, new, Level::P95, |one| one.rto.p95),
+            Criterion::RtoP99 => slower(old, new, Level::P99, |one| one.rto.p99),
             Criterion::Rpo | Criterion::SplitBrain => loses_more(old, new),
         };
         Some((new.name.clone(), worse, claim))
@@ -202,11 +203,13 @@ fn reaching(one: &ResourceSummary, grade: usize) -> Share {
 fn slower(
     old: &ServiceSummary,
     new: &ServiceSummary,
+    level: Level,
     quantile: fn(&ServiceSummary) -> Option<Quantile<Rto>>,
 ) -> (Option<bool>, String) {
     let [never_before, never] = [old, new].map(|one| rare(one.censored, one.runs));
     let (Some(old), Some(now)) = (quantile(old), quantile(new)) else {
-        return (None, format!("{} runs are too few to say", new.runs));
+        let (runs, least) = (new.runs, level.sample_min());
+        return (None, format!("{runs} runs are too few to say: it takes --runs {least}"));
     };
     let value = |rto: Rto| match rto {
         Rto::Lasted(span) => seconds(span),
@@ -379,7 +382,7 @@ mod tests {
             summarize(&comparison).cells.remove(1).services.remove(0)
         };
         let worse = |(seconds, never)| {
-            slower(&lasting(7, 1), &lasting(seconds, never), |one| one.rto.p95).0
+            slower(&lasting(7, 1), &lasting(seconds, never), Level::P95, |one| one.rto.p95).0
         };
         assert_eq!([(7, 1), (300, 0), (7, 60)].map(worse), [Some(false), None, Some(true)]);
     }

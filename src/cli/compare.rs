@@ -172,6 +172,8 @@ pub(super) const BASELINE: &str = "baseline";
 /// The disaster of a design that brings faults of its own.
 const AS_IT_IS: &str = "as it is";
 
+const A_DISASTER: &str = "builtin/disasters/process-kill.toml";
+
 /// The grid: its cells, and the scenario of each that is applicable.
 pub(super) struct Grid {
     pub(super) cells: Vec<Cell>,
@@ -302,6 +304,16 @@ impl CompareArgs {
             return Err(Failure::BadInput(format!(
                 "{disaster}: {file} brings faults of its own, and {why}"
             )));
+        }
+        if let Some(Design { file, .. }) = designs.iter().filter(is_judged).rfind(is_architecture)
+            && disasters.is_empty()
+        {
+            let calm =
+                format!("{file}: no fault strikes it; name a disaster, such as {A_DISASTER}");
+            if !self.fail_if_worse.is_empty() {
+                return Err(Failure::BadInput(calm));
+            }
+            complain(&calm); // objectives may be meant for a calm day
         }
         for (disaster, file) in &disasters {
             let (mut refusal, mut is_taken) = (None, false);

@@ -17,6 +17,9 @@ use crate::report::shard::{Shard, read};
 use crate::scenario::FileReader;
 use crate::systems::Registry;
 
+/// So many missing parts are named at most.
+const MISSING_TOLD: usize = 20;
+
 /// Merge the parts of a campaign that `compare`, `sweep`, `years` or `fuzz` ran with --shard
 ///
 /// Gives the same bytes as the campaign on one machine. Run it where the scenario files are.
@@ -59,13 +62,13 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
         }
     }
     let of = part.of;
-    if let Some(missing) =
-        (0..of).find(|nth| !shards.iter().any(|(_, shard)| shard.part.nth == *nth))
-    {
-        let nth = missing + 1;
-        return Err(Failure::BadInput(format!(
-            "part {nth} of {of} is missing: --shard {nth}/{of}"
-        )));
+    let missing = (1..=of).filter(|nth| !shards.iter().any(|(_, shard)| shard.part.nth == nth - 1));
+    let mut missing =
+        missing.map(|nth| format!("part {nth} of {of} is missing: --shard {nth}/{of}"));
+    let mut told: Vec<String> = missing.by_ref().take(MISSING_TOLD).collect();
+    told.extend(missing.next().map(|_| "and more".to_string()));
+    if !told.is_empty() {
+        return Err(Failure::BadInput(told.join("\n       ")));
     }
     if shards.len() as u64 != of {
         return Err(Failure::BadInput(format!(

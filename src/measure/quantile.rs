@@ -48,6 +48,11 @@ impl Level {
         let rank = (n * self.numerator as usize).div_ceil(self.denominator as usize);
         rank.max(1) - 1
     }
+
+    /// The smallest sample that has an interval for it.
+    pub fn sample_min(self) -> usize {
+        (1..usize::MAX).find(|n| ranks(*n, self).is_some()).unwrap_or(usize::MAX)
+    }
 }
 
 /// Ranks from 0 within a sorted sample.

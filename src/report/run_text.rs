@@ -83,7 +83,10 @@ fn led_to(page: &mut String, lines: &[TimelineLine], shown: Shown) {
     let skipped = if shown.details { 0 } else { lines.len().saturating_sub(LED_TOLD) };
     line(page, "\nwhat led to the first, without what happens every day");
     if skipped != 0 {
-        line(page, &shown.paint.with(Ink::Faint, &format!("… {skipped} lines before (--details)")));
+        line(
+            page,
+            &shown.paint.with(Ink::Faint, &format!("… {skipped} lines before (run --details)")),
+        );
     }
     tell(page, &lines[skipped..], shown, fault(&lines));
     page.push('\n');
@@ -112,7 +115,20 @@ fn tell(page: &mut String, lines: &[&TimelineLine], shown: Shown, fault: Option<
         line(page, &format!("{when:>at$}s {since_fault:>since$} {text}"));
     };
     let mut rest = lines;
+    let stale = stale(lines);
+    let in_short = |page: &mut String, what: &str, all: &[&TimelineLine]| {
+        let until = all.last().map_or(String::new(), |last| thousandths(last.at));
+        let text = format!("… {what}, until {until} s (run --details)");
+        line(page, &format!("{:>1$} {2}", "", at + since + 2, shown.paint.with(Ink::Faint, &text)));
+    };
     while let Some(first) = rest.first() {
+        let ahead = stale[lines.len() - rest.len()..].iter();
+        let alike = ahead.take_while(|is_stale| **is_stale && !shown.details).count();
+        if STALE_MIN <= alike {
+            in_short(page, &format!("{alike} more lines as above"), &rest[..alike]);
+            rest = &rest[alike..];
+            continue;
+        }
         let Some((block, times)) = refrain(rest).filter(|_| !shown.details) else {
             told(page, first);
             rest = &rest[1..];
@@ -120,12 +136,24 @@ fn tell(page: &mut String, lines: &[&TimelineLine], shown: Shown, fault: Option<
         };
         let (sung, after) = rest.split_at(block * times);
         sung[..block].iter().for_each(|one| told(page, one));
-        let until = sung.last().map_or(String::new(), |last| thousandths(last.at));
         let what = if block == 1 { "this".to_owned() } else { format!("these {block} lines") };
-        let text = format!("… {what} {times} times, until {until} s (--details)");
-        line(page, &format!("{:>1$} {2}", "", at + since + 2, shown.paint.with(Ink::Faint, &text)));
+        in_short(page, &format!("{what} {times} times"), sung);
         rest = after;
     }
+}
+
+/// Loops that overtake each other have no refrain: so many stale lines in a row are only counted.
+const STALE_MIN: usize = 12;
+
+/// Of each line, whether it is no fault and stood there twice before.
+fn stale(lines: &[&TimelineLine]) -> Vec<bool> {
+    let mut times = BTreeMap::new();
+    let stale = lines.iter().map(|line| {
+        let times = times.entry((&line.who, &line.what)).or_insert(0_usize);
+        *times += 1;
+        2 < *times && line.weight != Weight::Fault
+    });
+    stale.collect()
 }
 
 /// A fault may strike a crowd, of which the column names two.
@@ -322,7 +350,7 @@ fn verdict(page: &mut String, record: &Record, shown: Shown) {
     for (property, count) in counts.into_iter().filter(|(_, count)| VIOLATIONS_TOLD < *count) {
         if !shown.details {
             let more = count - VIOLATIONS_TOLD;
-            line(page, &format!("  {property}: {more} more (--details)"));
+            line(page, &format!("  {property}: {more} more (run --details)"));
         }
     }
     for gap in &record.gaps {
@@ -366,6 +394,18 @@ mod tests {
         let page = run(&record, Shown { paint: Paint::PLAIN, details: false });
         assert!(page.contains("… these 2 lines 4 times, until 31.299 s"), "{page}");
         assert!(page.contains("back after 2.531 s"), "{page}");
+    }
+
+    #[test]
+    fn loops_that_overtake_each_other_are_counted() {
+        let mut record = sample::record();
+        // Thue and Morse: no block comes three times in a row.
+        let turns = (0..200_u32).map(|n| &record.timeline[3 + n.count_ones() as usize % 2]);
+        record.timeline = turns.chain(&record.timeline[5..]).cloned().collect();
+        let page = |details| run(&record, Shown { paint: Paint::PLAIN, details });
+        assert_eq!([false, true].map(|all| page(all).matches("takes the lock").count()), [2, 100]);
+        let page = page(false);
+        assert!(page.contains("196 more lines") && page.contains("back after 2.531 s"), "{page}");
     }
 
     #[test]

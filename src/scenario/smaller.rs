@@ -66,8 +66,27 @@ impl Scenario {
         for (role, count) in counts {
             let lawful = if struck.contains(role) { 2..count } else { 1..count };
             let fewer = [1, 3, count - 1].into_iter().filter(|fewer| lawful.contains(fewer));
-            sets.extend(fewer.map(|fewer| format!("topology.roles.{role}={fewer}")));
+            for fewer in fewer {
+                // The role may be written as a table, with its places, or as a number.
+                sets.extend(
+                    [".count", ""].map(|field| format!("topology.roles.{role}{field}={fewer}")),
+                );
+            }
         }
         sets
+    }
+
+    /// Whether each of its daemons stands where it does in the `larger` one.
+    pub fn is_placed_as(&self, larger: &Scenario) -> bool {
+        let [own, theirs] = [self, larger].map(|scenario| {
+            let Topology { processes, hosts, .. } = &scenario.topology;
+            let daemons = processes.iter().filter(|process| process.load.is_none());
+            let places = daemons.map(|one| {
+                let host = &hosts[one.host];
+                (&one.name, &one.group, &host.name, host.rack)
+            });
+            places.collect::<BTreeSet<_>>()
+        });
+        own.is_subset(&theirs)
     }
 }

@@ -248,6 +248,23 @@ fn shrinking_under_a_plant_keeps_the_honest_design_whole() {
 }
 
 #[test]
+fn a_smaller_design_leaves_its_daemons_where_they_are() {
+    let design = Design::of("zookeeper");
+    let placed = [
+        "topology.site=[{name='dc',racks=['a','b']}]",
+        "topology.roles.zookeeper={count=5,on=['rack:a','rack:b']}",
+    ]
+    .map(str::to_string);
+    let whole = design.with(&placed);
+    let mut sets = whole.smaller(&["zookeeper"].into());
+    sets.retain(|set| set.starts_with("topology"));
+    sets.retain(|set| {
+        design.with(&[&placed, std::slice::from_ref(set)].concat()).is_placed_as(&whole)
+    });
+    assert_eq!(sets, [3, 4].map(|count| format!("topology.roles.zookeeper.count={count}")));
+}
+
+#[test]
 fn a_search_does_not_depend_on_threads() {
     let design = Design::of("zookeeper");
     assert_eq!(design.search(1, 64), design.search(3, 64));

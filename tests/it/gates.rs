@@ -140,7 +140,8 @@ fn a_finding_keeps_the_spare_of_what_it_strikes_and_tells_of_its_own_run() {
     assert!(status == 1 && told.contains("making its plan small"), "{told}");
     let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
     let finding = folder.read(&file.expect("its name").path().to_string_lossy());
-    assert!(finding.contains("metastore = 1") && !finding.contains("database = 1"), "{finding}");
+    let is_alone = |role| finding.replace(".count", "").contains(&format!("{role} = 1"));
+    assert!(is_alone("metastore") && !is_alone("database"), "{finding}");
     let (_, claim) = finding.lines().next().and_then(|top| top.split_once(": ")).expect("a claim");
     assert!(text.contains(&format!(" s: {claim}\n")), "{claim} is not the verdict of:\n{text}");
 }
@@ -505,4 +506,26 @@ fn a_design_that_never_serves_is_not_the_fault_of_a_disaster() {
     let flags = ["--runs", "1", "--set", by_hand, "--set", brief, "--out", &out];
     let (_, said, status) = outcome(&[&["compare"], &pair[..], &flags].concat());
     assert!(status == 2 && said.contains("is away though nothing fails"), "{said}");
+}
+
+#[test]
+fn a_gate_needs_a_disaster_and_says_how_many_runs() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{BRIEF}{ENSEMBLE}{WRITER}"));
+    let out = folder.path("out").display().to_string();
+    let gate = ["compare", "--baseline", &design, "--fail-if-worse", "rto_p99", "--runs", "2"];
+    let gate = |files: &[&str]| outcome(&[&gate, files, &["--out", &out]].concat());
+    let (_, said, status) = gate(&[&design]);
+    assert!(status == 2 && said.contains("name a disaster"), "{said}");
+    // The least n for which 0.99^n < 0.05.
+    let (_, said, status) = gate(&[&design, &folder.file("kill.toml", KILL)]);
+    assert!(status == 3 && said.contains("--runs 299"), "{said}");
+}
+
+#[test]
+fn a_check_marks_the_line_that_it_refuses() {
+    let folder = Folder::new();
+    let zoo = folder.file("zoo.cfg", "dataDir=/d\ntickTime=soon\n");
+    let (sarif, _, status) = outcome(&["check", "--zoo-cfg", &zoo, "--format", "sarif"]);
+    assert_eq!((pointed_at(&sarif).as_str(), status), ("tickTime=soon", 2));
 }

@@ -63,9 +63,9 @@ pub(super) struct FuzzArgs {
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
     seed: u64,
 
-    /// Runs to make
+    /// Runs to make; they are made sixteen at a time
     #[arg(long, value_name = "N", default_value_t = 2_000, help_heading = "Search",
-          value_parser = clap::value_parser!(u64).range(1..))]
+          conflicts_with = "sweep", value_parser = clap::value_parser!(u64).range(1..))]
     runs: u64,
 
     /// Begin anew after so many runs; such legs are what --shard deals out
