@@ -216,12 +216,18 @@ fn slower(
         Rto::LongerThan(span) => format!("more than {}", seconds(span)),
     };
     let claim = format!("{}, {} before", value(now.at), value(old.at));
+    if old.upper.censored() && now.lower.censored() && is_commoner(&never, &never_before) {
+        let (Share { events, of, .. }, before) = (never, never_before.events);
+        return (
+            Some(true),
+            format!("{claim}; {events} of {of} runs are not back, {before} before"),
+        );
+    }
     // An interval without an end meets every other, and so vouches for none.
     if old.upper.censored() && !old.at.censored() && old.at < now.lower {
-        let is_slower = now.lower.censored() && is_commoner(&never, &never_before);
         let Share { events, of, .. } = never_before;
         let claim = format!("{claim}, when {events} of {of} runs were not back");
-        return (is_slower.then_some(true), claim);
+        return (None, claim);
     }
     (Some(!old.upper.censored() && old.upper < now.lower), claim)
 }
@@ -385,6 +391,10 @@ mod tests {
             slower(&lasting(7, 1), &lasting(seconds, never), Level::P95, |one| one.rto.p95).0
         };
         assert_eq!([(7, 1), (300, 0), (7, 60)].map(worse), [Some(false), None, Some(true)]);
+        // Nor does one whose quantile itself is not back.
+        let worse =
+            |never| slower(&lasting(7, 6), &lasting(7, never), Level::P95, |one| one.rto.p95).0;
+        assert_eq!([7, 60].map(worse), [Some(false), Some(true)]);
     }
 
     #[test]

@@ -56,7 +56,7 @@ const FEW_EDITS: Rule = Rule {
     because: "a checkpoint purges all but dfs.namenode.num.extra.edits.retained; who was down \
               meanwhile finds a gap and ends itself (C13)",
 };
-const FEW_DIRECTORIES: Rule = Rule {
+pub(super) const FEW_DIRECTORIES: Rule = Rule {
     id: "disks/too-few-directories",
     severity: Severity::Lethal,
     title: "more directories of edits must work than there are",

@@ -55,6 +55,13 @@ const LEFT_OUT: Rule = Rule {
     because: "a client calls the hosts of its list, and learns of no others from them \
               (StaticHostProvider)",
 };
+pub(super) const TWO_LOCKS: Rule = Rule {
+    id: "failover/two-locks",
+    severity: Severity::Lethal,
+    title: "the controllers of one nameservice do not ask for the same lock",
+    because: "each reads ha.zookeeper.parent-znode with the suffix of its own NameNode \
+              (DFSZKFailoverController.create)",
+};
 const SAFEMODE: Rule = Rule {
     id: "failover/waits-for-safe-mode",
     severity: Severity::Warning,
@@ -66,7 +73,7 @@ const SAFEMODE: Rule = Rule {
 pub(super) const FAMILY: Family = Family {
     name: "failover",
     about: "whether somebody decides who is active",
-    rules: &[&MANUAL, &ALONE, &QUORUM_UNREADABLE, &STRANGERS, &LEFT_OUT, &SAFEMODE],
+    rules: &[&MANUAL, &ALONE, &QUORUM_UNREADABLE, &STRANGERS, &LEFT_OUT, &TWO_LOCKS, &SAFEMODE],
     find,
 };
 
@@ -80,10 +87,30 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.extend(unreachable_quorum(design, service));
         found.extend(unnamed_quorum(design, service));
         found.extend(left_out(design, service));
+        found.extend(two_locks(design, service));
         found.extend(waits_for_safe_mode(design, service));
     }
     found.extend(strangers(design));
     found
+}
+
+fn two_locks(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    let each = service.namenodes.iter().filter(|_| service.automatic);
+    let mut parents =
+        Vec::from_iter(each.map(|one| design.controller_reads(one, "ha.zookeeper.parent-znode")));
+    parents.sort_by_key(|reads| reads.name.len()); // the most general line first
+    let common = parents.first()?.text.clone();
+    parents.retain(|own| own.text.trim_end_matches('/') != common.trim_end_matches('/'));
+    let instead = parents.iter().map(|own| format!("{} = {common}", design.name_of(own)));
+    let finding = Finding::about(&TWO_LOCKS, design.written(parents.first()?)).says(
+        "Each wins an election of its own and makes its NameNode active; none fences the other.",
+        Vec::from_iter(instead).join("\n"),
+    );
+    // Journals let the later one in, and the earlier one ends itself.
+    let drill = Drill::new("all daemons start", Load::Writers(service.name), &[], Shows::Exit);
+    let drill = drill.advice(parents.iter().map(|own| hadoop(&own.name, &common)).collect());
+    let is_shown = works(design, service) && service.filer.is_none();
+    Some(Finding { drill: is_shown.then_some(drill), ..finding })
 }
 
 /// Whether another NameNode is promoted when the process of the active dies.

@@ -101,6 +101,12 @@ pub fn check(design: &Design<'_>) -> Checked {
     if lacks_successor || clients.any(|client| is_named(&client.name)) {
         findings.iter_mut().for_each(|finding| finding.drill = None);
     }
+    // Or on one active NameNode.
+    let ends_all =
+        |one: &Finding| [&disks::FEW_DIRECTORIES, &failover::TWO_LOCKS].contains(&one.rule);
+    if findings.iter().any(ends_all) {
+        findings.iter_mut().filter(|one| !ends_all(one)).for_each(|one| one.drill = None);
+    }
     for drill in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
         fit(drill, design);
     }

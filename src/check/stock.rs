@@ -136,7 +136,7 @@ pub(super) fn clients_wait_for_tcp(design: &Design<'_>) -> bool {
 
 fn waiting(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let reads = design.reads(service.namenodes[0], RPC);
-    let limit = reads.span.filter(|_| reads.stock)?;
+    let limit = reads.span.filter(|span| reads.stock || span.is_zero())?;
     // Else they wait for the host itself, and other rules say so.
     if !failover::outlives_a_host(design, service) {
         return None;
@@ -164,7 +164,11 @@ fn waiting(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
         RPC => format!("{key} = {value}{whose}"),
         _ => format!("{key} = {value}"),
     });
-    let finding = Finding::missing(&WAITING, place).says(
+    let finding = match design.written(&reads) {
+        said @ Some(_) => Finding::about(&WAITING, said),
+        None => Finding::missing(&WAITING, place),
+    };
+    let finding = finding.says(
         format!(
             "When the active NameNode's host is lost, clients with a call under way wait {wait} \
              for it, though the other NameNode serves sooner. {all} limits matter: whoever lets go \

@@ -183,8 +183,7 @@ impl Subject {
     }
 
     /// Runs the drills of all findings, on all cores.
-    fn prove(&self, checked: &mut Checked, registry: Registry) -> Outcome {
-        let registry = Arc::new(registry);
+    fn prove(&self, checked: &mut Checked, registry: &Arc<Registry>) -> Outcome {
         let run = |sets: &[String]| -> Result<Record, String> {
             let (scenario, _) = self.read(sets)?;
             let watch = Watch { story: true, ..Watch::default() };
@@ -244,13 +243,14 @@ pub(super) fn lost_by_import(
 }
 
 pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
+    let registry = Arc::new(registry);
     let subject = Subject::of(args, &registry)?;
     // Findings rest on what was assumed of the files.
     let notes = subject.imported.iter().flat_map(|(_, imported)| &imported.notes);
     notes.filter(|_| !args.style.quiet).for_each(|note| complain(&format!("note: {note}")));
     let mut checked = subject.check()?;
     if args.prove {
-        subject.prove(&mut checked, registry)?;
+        subject.prove(&mut checked, &registry)?;
     }
     let paint = args.style.paint();
     if matches!(args.format, Form::Sarif | Form::Github) {
@@ -271,5 +271,14 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
     if let Some(finding) = unproved {
         return Err(subject.bug(finding));
     }
-    if 0 < checked.count(Severity::Lethal) { Err(Failure::Status(1)) } else { Ok(()) }
+    if 0 < checked.count(Severity::Lethal) {
+        return Err(Failure::Status(1));
+    }
+    // What a model refuses mostly starts no daemon either, and no rule knows of it.
+    let (scenario, _) = subject.read(&[]).map_err(Failure::BadInput)?;
+    if let Err(why) = Session::open(Arc::new(scenario), registry, 0, Watch::default()) {
+        complain(&format!("inconclusive: {why}"));
+        return Err(Failure::Status(3));
+    }
+    Ok(())
 }

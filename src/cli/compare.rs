@@ -102,7 +102,7 @@ pub(super) struct CompareArgs {
 
     /// Rank the settings of each design in report.html, by so many trajectories through their
     /// ranges, as `hadr sweep --screen` does
-    #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..),
+    #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=1_000),
           help_heading = "Output")]
     pub(super) screen: Option<u64>,
 

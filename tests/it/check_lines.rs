@@ -97,6 +97,17 @@ fn findings(changes: &[&str], words: &Vocabulary) -> Vec<Finding> {
 /// Changes, the rule that speaks of them, what it says, and (after a `!`) what it does not say.
 const FOUND: &[(&[&str], &str, &[&str])] = &[
     // One danger, spelt otherwise.
+    (&["ipc.client.rpc-timeout.ms = 0"], "stock/clients-wait", &["a quarter of an hour"]),
+    (
+        &["dfs.ha.fencing.methods = org.apache.hadoop.ha.SshFenceByTcpPort"],
+        "fencing/ssh-alone",
+        &[],
+    ),
+    (
+        &["zoo.minSessionTimeout = 4", "zoo.maxSessionTimeout = 40"],
+        "timeouts/session-short",
+        &["maxSessionTimeout = 10000"],
+    ),
     (&["dfs.journalnode.edits.dir = /dev/shm/jn"], "disks/temporary-directory", &[]),
     (&["dfs.ha.tail-edits.period = 60000"], "stock/standby-behind", &["every 60000 s"]),
     (&["fs.defaultFS = hdfs://mycluster"], "clients/no-proxy-provider", &["= hdfs://ns1"]),

@@ -529,3 +529,13 @@ fn a_check_marks_the_line_that_it_refuses() {
     let (sarif, _, status) = outcome(&["check", "--zoo-cfg", &zoo, "--format", "sarif"]);
     assert_eq!((pointed_at(&sarif).as_str(), status), ("tickTime=soon", 2));
 }
+
+#[test]
+fn a_design_that_cannot_be_built_does_not_pass_its_check() {
+    let relative = "config.hdfs.ha.zookeeper.parent-znode=hadoop-ha";
+    for (command, expected) in [("check", 3), ("run", 2)] {
+        let (_, said, status) =
+            outcome(&[command, "builtin/architectures/stock-qjm.toml", "--set", relative]);
+        assert!(status == expected && said.contains("begins with /"), "{said}");
+    }
+}

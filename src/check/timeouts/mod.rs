@@ -262,6 +262,14 @@ impl View<'_> {
         let better = given.max(SESSION_STOCK).min(most).as_millis();
         let range = self.design.first_of(&["minSessionTimeout", "maxSessionTimeout", "tickTime"]);
         let said = self.design.written(&reads).or(range);
+        if most < asked.min(s(1)) {
+            // Seconds were meant, and to ask for less is no advice.
+            let said = self.design.first_of(&["maxSessionTimeout", "tickTime"]);
+            return Some(Finding {
+                drill: None,
+                ..self.session_short(&reads, said, (given, most))
+            });
+        }
         if given != asked && (!reads.stock || said.is_some()) {
             let server = self.design.of_role("zookeeper").next()?;
             let is_assumed = self.design.reads(server, "tickTime").stock;

@@ -109,15 +109,19 @@ pub(super) const CASES: &[(&str, Case)] = &[
         "timeouts/health-check-short",
         Set(BASE, &["config.hdfs.ha.health-monitor.rpc-timeout.ms=5000"]),
     ),
+    ("failover/two-locks", Lines(&["ha.zookeeper.parent-znode.ns1.nn2 = /x"])),
     ("disks/too-few-directories", Lines(&["dfs.namenode.edits.dir.minimum = 2"])),
-    ("timeouts/health-check-long", Lines(&["ha.health-monitor.rpc-timeout.ms = 1800000"])),
+    (
+        "timeouts/health-check-long",
+        Set(BASE, &["config.hdfs.ha.health-monitor.rpc-timeout.ms=1800000"]),
+    ),
     (
         "timeouts/graceful-fence-endless",
-        Lines(&["ha.failover-controller.graceful-fence.rpc-timeout.ms = 0"]),
+        Set(BASE, &["config.hdfs.ha.failover-controller.graceful-fence.rpc-timeout.ms=0"]),
     ),
     (
         "timeouts/graceful-fence-long",
-        Lines(&["ha.failover-controller.graceful-fence.rpc-timeout.ms = 60000"]),
+        Set(BASE, &["config.hdfs.ha.failover-controller.graceful-fence.rpc-timeout.ms=60000"]),
     ),
     ("timeouts/sync-limit-long", Lines(&["zoo.syncLimit = 60"])),
     ("timeouts/health-check-endless", Lines(&["ha.health-monitor.rpc-timeout.ms = 0"])),

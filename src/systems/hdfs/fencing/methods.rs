@@ -137,10 +137,12 @@ fn read_line(line: &str) -> Option<Line<'_>> {
         None => (line, None),
     };
     match (class, argument) {
-        ("sshfence", argument) => {
+        ("sshfence" | "org.apache.hadoop.ha.SshFenceByTcpPort", argument) => {
             ssh_port(argument.unwrap_or_default()).map(|port| Line::Ssh { port })
         }
-        ("shell", Some(command)) => Some(Line::Shell(command)),
+        ("shell" | "org.apache.hadoop.ha.ShellCommandFencer", Some(command)) => {
+            Some(Line::Shell(command))
+        }
         ("powershell", Some(_)) => Some(Line::Powershell),
         (class, _) if is_class(class) => Some(Line::Class(line)),
         _ => None,

@@ -96,10 +96,14 @@ impl Settings {
     /// Reads a configuration scoped to the nameservice and the NameNode.
     ///
     /// # Errors
-    /// The outcomes of fencing commands cannot be read.
+    /// The outcomes of fencing commands cannot be read; the parent znode is no path.
     pub fn from_config(config: &Config, place: &Place<'_>) -> Result<Settings, String> {
         let parent_key = config.get(keys::HA_ZOOKEEPER_PARENT_ZNODE);
         let parent = format!("{}/{}", parent_key.trim_end_matches('/'), place.nameservice);
+        if !parent.starts_with('/') {
+            let key = keys::HA_ZOOKEEPER_PARENT_ZNODE.name;
+            return Err(format!("{key}: expected a path that begins with /, found {parent_key}"));
+        }
         let count = |key| u32::try_from(config.get(key)).unwrap_or(u32::MAX);
         let generic = CallPolicy::generic(config);
         // HAServiceTarget overrides the key: a refused connection is repeated once.
