@@ -5,47 +5,17 @@
 # JARS: a folder with ZooKeeper 3.9.4 or 3.8.4, what it needs, and slf4j-simple. Takes one minute.
 set -euo pipefail
 jars=$1 work=$2
+# shellcheck source=docs/findings/ensemble.sh
+. "$(dirname "$0")/ensemble.sh"
 
-status() { (exec 3<>"/dev/tcp/127.0.0.1/218$1" && echo srvr >&3 && cat <&3) 2>/dev/null | grep Mode; }
-
-# Starts these, and waits until they serve.
-start() {
-    for id; do
-        java -cp "$jars/*" -Xmx128m -Dzookeeper.admin.enableServer=false \
-            org.apache.zookeeper.server.quorum.QuorumPeerMain "$work/$id.cfg" 2>>"$work/$id.log" &
-        echo $! >"$work/$id.pid" && disown
-    done
-    for id; do until status "$id" >/dev/null; do sleep 1; done; done
-}
-
-signal() {
-    name=$1 && shift
-    for id; do kill "-$name" "$(cat "$work/$id.pid")"; done
-    sleep 1
-}
-
-# A session that expired would be a transaction, and none may happen for a while.
-client=(java -cp "$jars/*" -Dorg.slf4j.simpleLogger.defaultLogLevel=off org.apache.zookeeper.ZooKeeperMain -timeout 600000)
-ask() { "${client[@]}" -server "127.0.0.1:218$1" "${@:2}" 2>&1 | grep -E '^(Created|\[)'; }
 sent() { grep -o 'Getting a snapshot from leader.*' "$work/2.log" | tail -1; }
 
-for id in 1 2 3; do
-    mkdir -p "$work/$id"
-    echo $id >"$work/$id/myid"
-    {
-        printf '%s\n' tickTime=2000 initLimit=30 syncLimit=30 maxSessionTimeout=600000 "dataDir=$work/$id" "clientPort=218$id"
-        for other in 1 2 3; do echo "server.$other=127.0.0.1:288$other:388$other"; done
-    } >"$work/$id.cfg"
-done
+configure
 start 1 2
 start 3
 ask 2 create /first x >/dev/null
 
-mkfifo "$work/commands"
-"${client[@]}" -server 127.0.0.1:2182 <"$work/commands" >"$work/answer" 2>&1 &
-writer=$! && disown
-exec 4>"$work/commands"
-until grep -q SyncConnected "$work/answer"; do sleep 1; done
+open_session 2
 signal STOP 1 3
 echo 'create /dead x' >&4
 sleep 2

@@ -450,6 +450,38 @@ fn an_fsync_that_failed_is_made_up_for_before_the_power_goes() {
     assert_eq!(case.run(256).violations, []);
 }
 
+/// A start fails to sync the log that a kill has left, begins another file, and is killed too.
+#[test]
+fn a_start_syncs_every_log_file() {
+    let faults = r#"fault=[
+        { kind = "disk-full", target = "zk1", until = { mark = "zk/election-started", by = "zk1" },
+          on = { mark = "engine/disk-write", by = "zk1", after = "10us" } },
+        { kind = "kill", target = "zk1", for = "3s",
+          on = { mark = "engine/disk-write", by = "zk1", after = "20us" } },
+        { kind = "kill", target = "zk1", for = "1ms",
+          on = { mark = "engine/disk-write", by = "zk1", nth = 2, after = "10us" } },
+        { kind = "power-loss", target = "zk1", for = "1ms",
+          on = { mark = "zk/following", by = "zk1" } }]"#;
+    let multis = "workload=[{service='zk-write',clients=1,rate='1/s',mix={multi=1}}]";
+    let sets = ["config.zookeeper.profile=zookeeper-3.9", multis, faults];
+    let case = Case::load("zookeeper/epoch-before-log", &sets).expect("it is committed");
+    for record in (0..10).map(|seed| case.run(seed)) {
+        assert!(record.faults.iter().all(|fault| fault.at.is_some()));
+        assert_eq!(record.violations, []);
+    }
+}
+
+#[test]
+fn an_epoch_waits_for_a_log_whose_fsync_has_failed() {
+    let losses = |profile: &str| {
+        let profile = format!("config.zookeeper.profile={profile}");
+        let case = Case::load("zookeeper/epoch-before-log", &[&profile]).expect("it is committed");
+        (0..20).filter(|seed| !case.run(*seed).violations.is_empty()).count()
+    };
+    assert!(4 <= losses("zookeeper-3.8"));
+    assert_eq!(losses("zookeeper-3.9"), 0);
+}
+
 /// The properties that break under a plan that was written from a bug's report, with one of so
 /// many seeds. Without the plant none does.
 fn broken_by(plan: &[String], (design, plant): (&str, &str), seeds: u64) -> Vec<&'static str> {

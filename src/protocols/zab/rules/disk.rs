@@ -106,6 +106,9 @@ pub struct DiskRules {
     /// Whether a start syncs the log that it reads: a kill may have left its end in memory alone.
     /// And the first snapshot, without which no log is believed.
     pub log_synced_at_start: bool,
+    /// Whether `currentEpoch` waits for a log whose fsync has failed: that epoch outvotes servers
+    /// with longer logs, so the history that it stands for must be on the disk first.
+    pub log_synced_before_epoch: bool,
     /// Whether an epoch is remembered only once its file is written.
     pub epoch_after_file: bool,
     /// Whether a log without the snapshot that it follows is taken for the whole history.
@@ -129,6 +132,7 @@ impl DiskRules {
         processed_at: Progress::Whole,
         epoch_found: temporary_epoch,
         log_synced_at_start: false,
+        log_synced_before_epoch: false,
         epoch_after_file: true,
         trusts_log_alone: false,
         amnesiac_votes: false,
@@ -147,6 +151,7 @@ impl DiskRules {
         snap_cuts: true,
         epoch_found: |file, _, of_zxid| file.max(of_zxid),
         log_synced_at_start: true,
+        log_synced_before_epoch: true,
         ..DiskRules::V3_8_4
     };
 }

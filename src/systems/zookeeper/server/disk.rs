@@ -32,6 +32,8 @@ struct Write {
     stored: Vec<Stored>,
     /// The log file that it makes durable.
     log: Option<FileName>,
+    /// The current epoch that waits for it, and whose ticket it has.
+    epoch: Option<Epoch>,
 }
 
 /// What is open and under way. All volatile.
@@ -61,7 +63,7 @@ impl DiskEnd {
 
     fn begin(&mut self, ticket: Option<Ticket>, stored: Vec<Stored>) -> Tag {
         self.writes_begun += 1;
-        self.writes.insert(self.writes_begun, Write { ticket, stored, log: None });
+        self.writes.insert(self.writes_begun, Write { ticket, stored, log: None, epoch: None });
         Tag::with(kind::DISK, self.writes_begun)
     }
 
@@ -97,9 +99,10 @@ impl ZooKeeperServer {
 
     /// Before the volume is read, which waits for it: an append to a new file waits for nobody.
     pub(super) fn sync_old_log(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(last) = ctx.files("log").last() {
-            let tag = self.disk.begin_sync(*last, (None, Vec::new()));
-            ctx.sync(*last, tag);
+        // Not the last alone: which syncs have failed, the process before has taken with it.
+        for log in ctx.files("log") {
+            let tag = self.disk.begin_sync(log, (None, Vec::new()));
+            ctx.sync(log, tag);
         }
     }
 
@@ -111,6 +114,18 @@ impl ZooKeeperServer {
     ) {
         let tag = self.disk.begin(Some(ticket), Vec::new());
         ctx.replace(file, EpochRecord(epoch), tag);
+    }
+
+    pub(super) fn write_current_epoch(&mut self, epoch: Epoch, ticket: Ticket, ctx: &mut Ctx<'_>) {
+        if self.options.rules.disk.log_synced_before_epoch
+            && let Some(&log) = self.disk.unflushed.first()
+        {
+            let tag = self.disk.begin_sync(log, (Some(ticket), Vec::new()));
+            self.disk.writes.entry(tag.arg).and_modify(|write| write.epoch = Some(epoch));
+            return ctx.sync(log, tag);
+        }
+        ctx.overwrite(files::CURRENT_EPOCH_TMP, EpochRecord(epoch));
+        self.write_epoch((files::CURRENT_EPOCH, epoch), ticket, ctx);
     }
 
     pub(super) fn write_views(&mut self, views: Views, ticket: Ticket, ctx: &mut Ctx<'_>) {
@@ -181,7 +196,10 @@ impl ZooKeeperServer {
             }
         }
         (self.disk.log, self.disk.log_last) = (None, None);
-        self.disk.unflushed.clear();
+        // Upstream closes its streams, and forgets them.
+        if !self.options.rules.disk.log_synced_before_epoch {
+            self.disk.unflushed.clear();
+        }
         let (resource, position) = (self.options.log, Position(keep.0));
         ctx.note(Fact::Truncated { resource, position });
     }
@@ -200,6 +218,9 @@ impl ZooKeeperServer {
         if let Some(log) = write.log {
             self.disk.unflushed.retain(|one| *one != log);
             self.disk.unflushed.extend((!done).then_some(log));
+            if let (true, Some(epoch), Some(ticket)) = (done, write.epoch, write.ticket) {
+                return self.write_current_epoch(epoch, ticket, ctx);
+            }
             done &= self.disk.unflushed.is_empty();
         }
         if done {

@@ -118,8 +118,7 @@ impl ZooKeeperServer {
             }
             Effect::WriteCurrentEpoch(epoch, ticket) => {
                 ctx.mark(marks::ADOPTING.mark());
-                ctx.overwrite(files::CURRENT_EPOCH_TMP, files::EpochRecord(epoch));
-                self.write_epoch((files::CURRENT_EPOCH, epoch), ticket, ctx);
+                self.write_current_epoch(epoch, ticket, ctx);
             }
             Effect::WriteViews(views, ticket) => {
                 ctx.mark(marks::RECONFIGURING.mark());
