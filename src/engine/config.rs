@@ -60,6 +60,8 @@ pub enum Zero {
     Unlimited,
     /// A mistake: a round without a pause, a wait that is over at once, a pool without a place.
     Refused,
+    /// Upstream takes its stock value instead.
+    Stock,
 }
 
 /// One configuration key.
@@ -477,6 +479,9 @@ impl Config {
                 .unwrap_or_else(|why| panic!("{}: {why}; the loader checks every value", key.name)),
             None => key.stock(self.profile).out(),
         };
+        if key.zero == Zero::Stock && T::is_zero(&value) {
+            return key.stock(self.profile).out();
+        }
         if key.zero == Zero::Unlimited && T::is_zero(&value) {
             return T::UNLIMITED.expect("only counts and spans are limits").out();
         }

@@ -90,7 +90,9 @@ fn an_msync_in_a_promotion_misses_the_last_edits_unless_that_is_mended() {
                 { service = "hdfs-shared", clients = 1, rate = "10/s", fresh = true,
                   mix = { getFileInfo = 1 } }]"#,
         ];
-        violated(&run("active-dies", &sets)).join(" ")
+        let case = Case::load("observer/active-dies", &sets).expect("a committed scenario");
+        let mut each = (0..3).map(|seed| violated(&case.run(seed)).join(" "));
+        each.find(|broken| !broken.is_empty()).unwrap_or_default()
     });
     assert_eq!(found, ["service/linearizable", ""]);
 }

@@ -8,6 +8,7 @@
 use std::collections::VecDeque;
 
 use super::connection::{Connection, Step};
+use super::linear_retry::LinearRetry;
 use super::policy::ConnectionKey;
 use super::wire::{Attempt, CallId, CallOutcome, ClientId, Completion, LocalFailure, RpcInterface};
 use crate::engine::ctx::Ctx;
@@ -62,6 +63,8 @@ pub struct IpcClient<P: RpcInterface> {
     #[expect(clippy::vec_box, reason = "those behind one that ends move up")]
     connections: Vec<Box<Connection<P>>>,
     completions: VecDeque<Completion<P>>,
+    /// `connectionRetryPolicy` of all its connections, in place of their fixed repeats.
+    pub(in crate::clients) refused: Option<LinearRetry>,
 }
 
 impl<P: RpcInterface> IpcClient<P> {
@@ -74,6 +77,7 @@ impl<P: RpcInterface> IpcClient<P> {
             serials: 0,
             connections: Vec::new(),
             completions: VecDeque::new(),
+            refused: None,
         }
     }
 
@@ -161,7 +165,7 @@ impl<P: RpcInterface> IpcClient<P> {
         if let ConnEvent::Message(slot) = event {
             self.connections[index].on_message(slot, &mut self.completions, ctx);
         } else {
-            let step = self.connections[index].on_event(event, ctx);
+            let step = self.connections[index].on_event(event, self.refused.as_ref(), ctx);
             self.after(index, step, ctx);
         }
         true

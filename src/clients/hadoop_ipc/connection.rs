@@ -8,14 +8,18 @@ use std::collections::VecDeque;
 
 use super::client::TimerKind;
 use super::line::Line;
+use super::linear_retry::LinearRetry;
 use super::policy::ConnectionKey;
 use super::wire::{
     Attempt, CallId, CallOutcome, ClientId, Completion, LocalFailure, Rpc, RpcInterface,
 };
 use crate::clients::selector::given_up_after;
 use crate::engine::ctx::Ctx;
+use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Port, Slot, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
+
+const PAUSE: Purpose = Purpose::named("ipc/connect-pause");
 
 /// A caller that holds or waits for the connection's monitor, its request not sent yet.
 #[derive(Clone)]
@@ -186,7 +190,12 @@ impl<P: RpcInterface> Connection<P> {
 
     /// All but a message.
     #[inline(never)]
-    pub(super) fn on_event(&mut self, event: ConnEvent, ctx: &mut Ctx<'_>) -> Step {
+    pub(super) fn on_event(
+        &mut self,
+        event: ConnEvent,
+        retry: Option<&LinearRetry>,
+        ctx: &mut Ctx<'_>,
+    ) -> Step {
         match (self.state, event) {
             (State::Connecting { timer, .. }, ConnEvent::Connected) => {
                 ctx.cancel(timer);
@@ -205,16 +214,16 @@ impl<P: RpcInterface> Connection<P> {
                 Step::Goes
             }
             (State::Connecting { .. }, ConnEvent::Unreachable) => {
-                self.attempt_failed(LocalFailure::NoRoute, ctx)
+                self.attempt_failed(LocalFailure::NoRoute, retry, ctx)
             }
             // "Connection timed out" of the kernel is an IOException like a refusal.
             (State::Connecting { .. }, ConnEvent::TimedOut) => {
-                self.attempt_failed(LocalFailure::ConnectTimedOut, ctx)
+                self.attempt_failed(LocalFailure::ConnectTimedOut, retry, ctx)
             }
             (
                 State::Connecting { .. },
                 ConnEvent::Refused | ConnEvent::Reset | ConnEvent::Closed,
-            ) => self.attempt_failed(LocalFailure::ConnectRefused, ctx),
+            ) => self.attempt_failed(LocalFailure::ConnectRefused, retry, ctx),
             (State::Open(reader), ConnEvent::Closed) => self.ended(reader, LocalFailure::Eof, ctx),
             (State::Open(reader), ConnEvent::Reset) => self.ended(reader, LocalFailure::Reset, ctx),
             (State::Open(reader), ConnEvent::TimedOut | ConnEvent::Unreachable) => {
@@ -268,16 +277,27 @@ impl<P: RpcInterface> Connection<P> {
     }
 
     /// `handleConnectionFailure`: refused, no route. Sleeps before it tries again.
-    fn attempt_failed(&mut self, failure: LocalFailure, ctx: &mut Ctx<'_>) -> Step {
+    fn attempt_failed(
+        &mut self,
+        failure: LocalFailure,
+        retry: Option<&LinearRetry>,
+        ctx: &mut Ctx<'_>,
+    ) -> Step {
         let State::Connecting { timeouts, failures, timer } = self.state else {
             unreachable!("an attempt fails while connecting")
         };
         ctx.cancel(timer);
         self.conn = None;
-        if failures >= self.key.policy.max_retries {
-            return self.fail_head(failure);
-        }
-        let timer = self.arm(self.key.policy.retry_interval, TimerKind::Pause, ctx);
+        let policy = &self.key.policy;
+        let pause = match retry {
+            Some(retry) => {
+                let word = ctx.dice(PAUSE, self.serial << 32 | u64::from(failures)).first();
+                retry.pause(failures, word)
+            }
+            None => (failures < policy.max_retries).then_some(policy.retry_interval),
+        };
+        let Some(pause) = pause else { return self.fail_head(failure) };
+        let timer = self.arm(pause, TimerKind::Pause, ctx);
         self.state = State::Connecting { timeouts, failures: failures + 1, timer };
         Step::Goes
     }

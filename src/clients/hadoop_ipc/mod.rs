@@ -7,6 +7,7 @@
 pub mod client;
 mod connection;
 mod line;
+mod linear_retry;
 pub mod policy;
 pub mod server;
 #[cfg(test)]
@@ -15,6 +16,7 @@ pub mod waiting;
 pub mod wire;
 
 pub use client::{IpcClient, TAG_KINDS};
+pub use linear_retry::LinearRetry;
 pub use policy::{CallPolicy, ConnectionKey, ServerAddress};
 pub use server::{Incoming, IpcServer, ReplyTo, listen_backlog};
 pub use wire::{

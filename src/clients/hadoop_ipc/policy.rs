@@ -23,8 +23,9 @@ pub struct CallPolicy {
     pub max_retries: u32,
     /// Fixed sleep before such a repeat (`ipc.client.connect.retry.interval`).
     pub retry_interval: SimDuration,
-    /// Silence after which an open call pings; zero: never pings (`ipc.ping.interval`).
-    pub ping_interval: SimDuration,
+    /// Silence after which an open call pings; none: never pings (`ipc.ping.interval`). Zero is
+    /// below every time-out, becomes the socket's, and so switches that off.
+    pub ping_interval: Option<SimDuration>,
     /// Idle time after which the client closes the connection (`maxIdleTime`).
     pub max_idle: SimDuration,
 }
@@ -40,11 +41,7 @@ impl CallPolicy {
             max_retries_on_timeouts: count(keys::IPC_CLIENT_CONNECT_MAX_RETRIES_ON_TIMEOUTS),
             max_retries: count(keys::IPC_CLIENT_CONNECT_MAX_RETRIES),
             retry_interval: config.get(keys::IPC_CLIENT_CONNECT_RETRY_INTERVAL),
-            ping_interval: if ping {
-                config.get(keys::IPC_PING_INTERVAL)
-            } else {
-                SimDuration::ZERO
-            },
+            ping_interval: ping.then(|| config.get(keys::IPC_PING_INTERVAL)),
             max_idle: config.get(keys::IPC_CLIENT_CONNECTION_MAXIDLETIME),
         }
     }
@@ -74,8 +71,8 @@ impl CallPolicy {
     /// How long the reader of an open call waits for a byte before it looks at the clock
     /// (`soTimeout`); zero: for ever.
     pub fn socket_timeout(&self) -> SimDuration {
-        let ping_first = !self.ping_interval.is_zero() && self.ping_interval < self.rpc_timeout;
-        if self.rpc_timeout.is_zero() || ping_first { self.ping_interval } else { self.rpc_timeout }
+        let is_first = |ping: &SimDuration| self.rpc_timeout.is_zero() || *ping < self.rpc_timeout;
+        self.ping_interval.filter(is_first).unwrap_or(self.rpc_timeout)
     }
 }
 
@@ -115,9 +112,11 @@ mod tests {
             let policy = generic.with_rpc_timeout(secs(rpc_timeout));
             assert_eq!(policy.socket_timeout(), secs(wakes), "{rpc_timeout}");
         }
-        let mute = CallPolicy { ping_interval: SimDuration::ZERO, ..generic };
+        let mute = CallPolicy { ping_interval: None, ..generic };
         assert_eq!(mute.socket_timeout(), secs(120));
         assert!(mute.with_rpc_timeout(SimDuration::ZERO).socket_timeout().is_zero());
+        let at_zero = CallPolicy { ping_interval: Some(SimDuration::ZERO), ..generic };
+        assert!(at_zero.socket_timeout().is_zero(), "no time-out is ever looked at");
     }
 
     #[test]

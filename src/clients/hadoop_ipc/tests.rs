@@ -20,7 +20,7 @@ const STOCK: CallPolicy = CallPolicy {
     max_retries_on_timeouts: 45,
     max_retries: 10,
     retry_interval: SimDuration::from_secs(1),
-    ping_interval: SimDuration::from_secs(60),
+    ping_interval: Some(SimDuration::from_secs(60)),
     max_idle: SimDuration::from_secs(10),
 };
 

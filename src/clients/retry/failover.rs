@@ -160,7 +160,9 @@ pub fn back_off(base: SimDuration, times: u32, cap: SimDuration, word: u64) -> S
     if times == 0 {
         return SimDuration::ZERO;
     }
-    let step = base.times(1 << times.min(32)).min(cap);
+    // Java's long overflows, by stock from the 55th failover on, and what is negative is not slept.
+    let doubled = u64::try_from(base.as_millis().wrapping_shl(times).cast_signed()).unwrap_or(0);
+    let step = SimDuration::from_millis(doubled.min(cap.as_millis()));
     if step.is_zero() {
         return SimDuration::ZERO;
     }
@@ -285,5 +287,12 @@ mod tests {
         let over = RetryAction::FailoverAndRetry { delay: ms(4_000) };
         assert_eq!(decide(&[standby, retriable]), over);
         assert_eq!(decide(&[timed_out, standby]), over);
+    }
+
+    #[test]
+    fn the_doubling_overflows_as_upstreams_does() {
+        let ms = SimDuration::from_millis;
+        let least = [54, 55, 60, 63, 64].map(|times| back_off(ms(500), times, ms(15_000), 0));
+        assert_eq!(least, [7_500, 0, 7_500, 0, 250].map(ms));
     }
 }

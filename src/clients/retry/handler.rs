@@ -13,8 +13,8 @@ use super::observer::{Ask, Observed, ObserverRead};
 use super::proxies::{ProxyProvider, Servers};
 use crate::clients::hadoop_ipc::client::{self, IpcClient};
 use crate::clients::hadoop_ipc::{
-    Attempt, CallId, CallOutcome, CallPolicy, Completion, ConnectionKey, RemoteException,
-    RpcInterface, ServerAddress,
+    Attempt, CallId, CallOutcome, CallPolicy, Completion, ConnectionKey, LinearRetry,
+    RemoteException, RpcInterface, ServerAddress,
 };
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
@@ -35,6 +35,8 @@ pub struct Proxy {
     pub user: u32,
     /// Time-outs of each connection.
     pub policy: CallPolicy,
+    /// What a refused connect does, if not what `policy` says; the same for all of one handler.
+    pub refused: Option<LinearRetry>,
     /// What a failed call does.
     pub retry: FailoverOnNetworkException,
     /// Which server is called.
@@ -113,6 +115,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
 
     /// Makes a proxy; connects to nobody yet.
     pub fn open(&mut self, id: ProxyId, proxy: Proxy) {
+        self.ipc.refused.clone_from(&proxy.refused);
         self.observes |= proxy.observers.is_some();
         let before = self.proxies.insert(id, proxy);
         assert!(before.is_none(), "{id:?} is open already");

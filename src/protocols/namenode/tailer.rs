@@ -66,7 +66,7 @@ impl Tailer {
     }
 
     fn sleeps(&mut self, edits: u64) -> SimDuration {
-        self.sleep = if 0 < edits || self.options.backoff_max.is_zero() {
+        self.sleep = if 0 < edits || self.options.backoff_max <= self.options.period {
             self.options.period
         } else {
             self.sleep.max(SimDuration::from_millis(1)).times(2).min(self.options.backoff_max)
@@ -132,6 +132,12 @@ mod tests {
         let mut tailer = Tailer::new(STOCK, at(0));
         assert_eq!(tailer.broke_off(), SimDuration::from_secs(60));
         assert!(!tailer.wants_roll(at(500_000)));
+    }
+
+    #[test]
+    fn a_maximum_below_the_period_does_not_shorten_it() {
+        let options = TailerOptions { backoff_max: SimDuration::from_secs(10), ..STOCK };
+        assert_eq!(Tailer::new(options, at(0)).tailed(0, 1), STOCK.period);
     }
 
     #[test]

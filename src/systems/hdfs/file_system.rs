@@ -5,7 +5,7 @@
 //! Modelled on: Hadoop `hdfs/NameNodeProxiesClient.java`.
 
 use super::keys;
-use crate::clients::hadoop_ipc::{CallPolicy, ServerAddress};
+use crate::clients::hadoop_ipc::{CallPolicy, LinearRetry, ServerAddress};
 use crate::clients::hadoop_ipc_keys;
 use crate::clients::retry::{
     ConfiguredFailover, FailoverOnNetworkException, ObserverOptions, ObserverRead, Proxy, ProxyId,
@@ -45,6 +45,7 @@ enum Provider {
 pub struct ClientOptions {
     namenodes: Vec<ServerAddress>,
     policy: CallPolicy,
+    refused: Option<LinearRetry>,
     retry: FailoverOnNetworkException,
     provider: Provider,
     /// Why none can be made.
@@ -52,9 +53,9 @@ pub struct ClientOptions {
 }
 
 impl ClientOptions {
-    /// Reads what `NameNodeProxiesClient` reads. Refused connects are never retried
-    /// (`TRY_ONCE_THEN_FAIL`), whatever `dfs.client.failover.connection.retries` says. With one
-    /// NameNode nothing is (`createNonHAProxy`), but for connects that timed out.
+    /// Reads what `NameNodeProxiesClient` reads. Refused connects are retried only by
+    /// `dfs.client.retry.policy.*`, whatever `dfs.client.failover.connection.retries` says. With
+    /// one NameNode nothing else is (`createNonHAProxy`), but for connects that timed out.
     pub fn new(config: &Config, namenodes: Vec<ServerAddress>) -> ClientOptions {
         let count = |key| u32::try_from(config.get(key)).unwrap_or(u32::MAX);
         let (on_timeouts, max_failovers) = if namenodes.len() == 1 {
@@ -74,6 +75,7 @@ impl ClientOptions {
             refusal: refusal(config).filter(|_| 1 < namenodes.len()),
             namenodes,
             policy: CallPolicy::of_client(config).with_retries(on_timeouts, 0),
+            refused: linear_retry(config),
             retry: FailoverOnNetworkException {
                 max_failovers,
                 max_retries: count(keys::DFS_CLIENT_RETRY_MAX_ATTEMPTS),
@@ -131,11 +133,21 @@ impl ClientOptions {
             servers: self.namenodes.clone(),
             user: id.0,
             policy: self.policy,
+            refused: self.refused.clone(),
             retry: self.retry,
             provider,
             observers,
         }
     }
+}
+
+/// `RetryUtils.getMultipleLinearRandomRetry`: stages that cannot be read are the stock ones.
+pub fn linear_retry(config: &Config) -> Option<LinearRetry> {
+    if !config.get(keys::DFS_CLIENT_RETRY_POLICY_ENABLED) {
+        return None;
+    }
+    let stages = |of: &Config| LinearRetry::parse(&of.get(keys::DFS_CLIENT_RETRY_POLICY_SPEC));
+    stages(config).or_else(|| stages(&Config::stock(config.profile())))
 }
 
 /// `getFailoverProxyProviderClass`: the key counts only with the nameservice behind it.

@@ -11,8 +11,8 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "ipc: connecting",
         dropped: "a refused connect is not tried again",
         file: "src/clients/hadoop_ipc/connection.rs",
-        at: "if «failures >= self.key.policy.max_retries» {",
-        instead: "true",
+        at: "(«failures < policy.max_retries»).then_some",
+        instead: "false",
         test: "a_dead_process_costs_a_second_a_retry_and_a_dead_host_a_connect_timeout",
     },
     Ablation {

@@ -18,6 +18,8 @@ pub(super) const STILL: &[(&str, &str)] = &[
     ("dfs.client.failover.connection.retries", "upstream: none, for any number of refusals"),
     ("ha.health-monitor.connect-retry-interval.ms", "upstream: making a proxy never fails"),
     // Read, and without effect on what these cases can show.
+    ("dfs.client.retry.policy.spec", "that policy is off"),
+    ("dfs.namenode.lifeline.rpc-address", "a handler is always free"),
     ("cnxTimeout", "an election does not wait for the connection to a dead peer"),
     ("db.autocreate", "no server loses its files"),
     ("snapshot.trust.empty", "likewise"),

@@ -14,6 +14,8 @@ pub const CLIENT_PORT: u16 = 8020;
 pub const HA_PORT: u16 = 8021;
 /// The calls of standbys and Secondary NameNodes.
 pub const NAMENODE_PORT: u16 = 8022;
+/// Of health checks, where `dfs.namenode.lifeline.rpc-address` is set.
+pub const LIFELINE_PORT: u16 = 8050;
 /// `dfs.namenode.http-address`.
 pub const HTTP_PORT: u16 = 9870;
 /// `dfs.namenode.secondary.http-address`.

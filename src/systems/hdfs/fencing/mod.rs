@@ -226,8 +226,7 @@ impl Fencer {
         match event {
             ConnEvent::Connected => {
                 ctx.cancel(session.limit);
-                let limit = ctx
-                    .arm(self.settings.ssh_connect_timeout, Tag::new(self.tag_base + SSH_CONNECT));
+                let limit = ssh_limit(&self.settings, self.tag_base, ctx);
                 ctx.send::<Ssh>(conn, SshMessage::Open { authorized: self.settings.ssh_key });
                 self.wait_for(Session { stage: Stage::LoggingIn, limit, ..session });
             }
@@ -336,14 +335,19 @@ impl Fencer {
             }
             Method::Ssh { port } => {
                 let conn = ctx.connect::<Ssh>(on.sshd, Port(*port));
-                let limit = ctx
-                    .arm(self.settings.ssh_connect_timeout, Tag::new(self.tag_base + SSH_CONNECT));
+                let limit = ssh_limit(&self.settings, self.tag_base, ctx);
                 let port = Port(on.namenode.port);
                 run.waits = Waits::Ssh(Session { conn, stage: Stage::Connecting, limit, port });
             }
         }
         None
     }
+}
+
+/// Of connecting, and of logging in. To JSch 0 is no limit (`Session#connect`).
+fn ssh_limit(settings: &FencerSettings, tag_base: u32, ctx: &mut Ctx<'_>) -> Timer {
+    let span = settings.ssh_connect_timeout;
+    if span.is_zero() { Timer::NONE } else { ctx.arm(span, Tag::new(tag_base + SSH_CONNECT)) }
 }
 
 /// A connection to an HA server, as this process makes it.

@@ -139,7 +139,7 @@ impl Options {
         let transfer = config.get(keys::DFS_EDIT_LOG_TRANSFER_TIMEOUT);
         let handlers = keys::since_3_4(config, keys::DFS_JOURNALNODE_HANDLER_COUNT);
         Options {
-            handlers: u32::try_from(handlers).unwrap_or(u32::MAX).max(1),
+            handlers: u32::try_from(handlers).unwrap_or(u32::MAX),
             backlog: listen_backlog(config),
             data_length_max: config.get(IPC_MAXIMUM_DATA_LENGTH),
             segment_rate: config.get(keys::DFS_IMAGE_TRANSFER_BANDWIDTH_PER_SEC),

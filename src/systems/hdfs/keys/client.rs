@@ -23,6 +23,22 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/client",
     }
+    /// Whether a client calls a NameNode that refuses it again and again, before it fails over.
+    DFS_CLIENT_RETRY_POLICY_ENABLED: bool {
+        name: "dfs.client.retry.policy.enabled",
+        unit: Plain,
+        stock: &[(HADOOP_3_4, false)],
+        sweep: (false, true),
+        mechanism: "hdfs/client",
+    }
+    /// Its pauses then: pairs of milliseconds and how often.
+    DFS_CLIENT_RETRY_POLICY_SPEC: &'static str {
+        name: "dfs.client.retry.policy.spec",
+        unit: Plain,
+        stock: &[(HADOOP_3_4, "10000,6,60000,10")],
+        sweep: ("1000,1", "10000,6,60000,10"),
+        mechanism: "hdfs/client",
+    }
     /// Failovers after which a client's call fails.
     DFS_CLIENT_FAILOVER_MAX_ATTEMPTS: u64 {
         name: "dfs.client.failover.max.attempts",
@@ -104,6 +120,7 @@ key_table! {
     DFS_REPLICATION: u64 {
         name: "dfs.replication",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 3)],
         sweep: (1, 5),
         mechanism: "hdfs/placement",

@@ -142,6 +142,7 @@ key_table! {
     DFS_HA_TAIL_EDITS_QJM_RPC_MAX_TXNS: u64 {
         name: "dfs.ha.tail-edits.qjm.rpc.max-txns",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 5_000)],
         sweep: (100, 50_000),
         mechanism: "hdfs/qjm",
@@ -185,6 +186,7 @@ key_table! {
     DFS_JOURNALNODE_HANDLER_COUNT: u64 {
         name: "dfs.journalnode.handler.count",
         unit: Plain,
+        zero: Stock,
         stock: &[(HADOOP_3_4, 5)],
         sweep: (1, 64),
         mechanism: "hdfs/journalnode",

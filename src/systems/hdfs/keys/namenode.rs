@@ -32,6 +32,7 @@ key_table! {
     DFS_NAMENODE_EDITS_ASYNCLOGGING_PENDING_QUEUE_SIZE: u64 {
         name: "dfs.namenode.edits.asynclogging.pending.queue.size",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 4_096)],
         sweep: (16, 65_536),
         mechanism: "hdfs/edit-log",
@@ -146,6 +147,7 @@ key_table! {
     DFS_HA_TAIL_EDITS_NAMENODE_RETRIES: u64 {
         name: "dfs.ha.tail-edits.namenode-retries",
         unit: Plain,
+        zero: Stock,
         stock: &[(HADOOP_3_4, 3)],
         sweep: (1, 10),
         mechanism: "hdfs/edit-log-tailer",
@@ -240,6 +242,7 @@ key_table! {
     DFS_NAMENODE_NUM_CHECKPOINTS_RETAINED: u64 {
         name: "dfs.namenode.num.checkpoints.retained",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 2)],
         sweep: (1, 10),
         mechanism: "hdfs/fsimage",
@@ -350,6 +353,7 @@ key_table! {
     DFS_NAMENODE_HANDLER_COUNT: u64 {
         name: "dfs.namenode.handler.count",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 10)],
         sweep: (1, 512),
         mechanism: "hdfs/namenode-rpc",
@@ -358,6 +362,15 @@ key_table! {
     /// and they share the clients' handlers.
     DFS_NAMENODE_SERVICERPC_ADDRESS: &'static str {
         name: "dfs.namenode.servicerpc-address",
+        suffix: NameNode,
+        unit: Plain,
+        stock: &[(HADOOP_3_4, "")],
+        sweep: ("", ""),
+        mechanism: "hdfs/namenode-rpc",
+    }
+    /// The address at which health checks have a handler of their own; empty: there is none.
+    DFS_NAMENODE_LIFELINE_RPC_ADDRESS: &'static str {
+        name: "dfs.namenode.lifeline.rpc-address",
         suffix: NameNode,
         unit: Plain,
         stock: &[(HADOOP_3_4, "")],
@@ -423,6 +436,7 @@ key_table! {
         name: "dfs.namenode.retrycache.expirytime.millis",
         unit: Millis,
         read_as: Long,
+        zero: Refused,
         stock: &[(HADOOP_3_4, ms(600_000))],
         sweep: (ms(10_000), ms(3_600_000)),
         mechanism: "hdfs/retry-cache",

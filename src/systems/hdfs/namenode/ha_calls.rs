@@ -27,6 +27,8 @@ use crate::systems::hdfs::api::namenode_protocol::{
 pub(super) struct HaCalls {
     waiting: SmallMap<u64, (ReplyTo, HaRequest)>,
     last: u64,
+    /// The one that holds the handler of the lifeline port.
+    on_lifeline: Option<ReplyTo>,
     /// A health check that waits for the shared journal's volume, and whether the disks are well.
     probing: Option<(u64, bool)>,
     /// What the last such look has found.
@@ -52,6 +54,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let id = self.ha_calls.last;
         self.ha_calls.waiting.insert(id, (call.reply_to, call.request));
         ctx.acquire(self.threads().ha_monitor, Tag::with(tags::HA_MONITOR, id));
+    }
+
+    pub(super) fn on_lifeline_handler(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
+        let server = self.lifeline_server.as_mut().expect("the port is open");
+        if let Some(call) = server.on_granted(tag, ctx) {
+            self.ha_calls.on_lifeline = Some(call.reply_to);
+            self.on_ha_call(call, ctx);
+        }
     }
 
     /// The monitors are held.
@@ -179,7 +189,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         ctx: &mut Ctx<'_>,
     ) {
         ctx.release(self.threads().ha_monitor);
-        let server = self.ha_server.as_ref().expect("a call came in");
+        let server = match self.ha_calls.on_lifeline.take_if(|call| *call == to) {
+            Some(_) => self.lifeline_server.as_deref(),
+            None => self.ha_server.as_ref(),
+        };
+        let server = server.expect("a call came in");
         server.reply(to, answer, ctx);
         server.free_handler(ctx);
     }

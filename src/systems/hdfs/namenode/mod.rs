@@ -92,6 +92,7 @@ pub struct NameNode<S> {
     threads: Option<Threads>,
     client_server: Option<IpcServer<ClientNamenode>>,
     ha_server: Option<IpcServer<HaService>>,
+    lifeline_server: Option<Box<IpcServer<HaService>>>,
     namenode_server: Option<IpcServer<NamenodeProtocol>>,
     http: http::Http,
     import: Option<import::Import>,
@@ -143,6 +144,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             threads: None,
             client_server: None,
             ha_server: None,
+            lifeline_server: None,
             namenode_server: None,
             http: http::Http::default(),
             import: None,
@@ -252,6 +254,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             || self.namenode_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.journals.shared.as_mut().is_some_and(|s| s.on_input(input, ctx))
             || self.blocks.as_mut().is_some_and(|blocks| blocks.on_connection(conn, event, ctx))
+            || self.lifeline_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.tail.client.on_connection(conn, event, ctx);
         if taken {
             return;
@@ -278,6 +281,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                     self.on_ha_call(incoming, ctx);
                 }
             }
+            tags::LIFELINE_HANDLER => self.on_lifeline_handler(tag, ctx),
             tags::NAMENODE_HANDLER => {
                 let server = self.namenode_server.as_mut().expect("the port is open");
                 if let Some(incoming) = server.on_granted(tag, ctx) {

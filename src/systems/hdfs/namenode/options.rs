@@ -100,6 +100,8 @@ pub(crate) struct Options {
     pub(crate) quota_threads: u64,
     pub(crate) handlers: u32,
     pub(crate) service_handlers: Option<u32>,
+    /// Whether health checks have a port of their own.
+    pub(crate) has_lifeline: bool,
     pub(crate) backlog: u32,
     pub(crate) resource_period: SimDuration,
     /// A full volume has no free space, which is less than any reserve but none.
@@ -245,6 +247,7 @@ impl Options {
                 .then(|| idle_max.as_millis() / 1_000 * CAUGHT_UP_PER_SECOND),
             quota_threads: config.get(keys::DFS_NAMENODE_QUOTA_INIT_THREADS).max(1),
             handlers: small(keys::DFS_NAMENODE_HANDLER_COUNT),
+            has_lifeline: !config.get(keys::DFS_NAMENODE_LIFELINE_RPC_ADDRESS).is_empty(),
             service_handlers: (!service.is_empty())
                 .then(|| small(keys::DFS_NAMENODE_SERVICE_HANDLER_COUNT)),
             backlog: listen_backlog(config),

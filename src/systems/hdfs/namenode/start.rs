@@ -25,7 +25,7 @@ use crate::protocols::namenode::image::Image;
 use crate::protocols::namenode::safe_mode::SafeMode;
 use crate::protocols::namenode::transition::HaState;
 use crate::systems::hdfs::api::namenode_protocol::{
-    CLIENT_PORT, HA_PORT, HTTP_PORT, NAMENODE_PORT,
+    CLIENT_PORT, HA_PORT, HTTP_PORT, LIFELINE_PORT, NAMENODE_PORT,
 };
 use crate::systems::hdfs::api::nn_http::NnHttp;
 
@@ -153,6 +153,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             Some(IpcServer::listen(port(CLIENT_PORT), handlers, tags::CLIENT_HANDLER, ctx));
         self.ha_server =
             Some(IpcServer::listen(port(HA_PORT), service_handlers, tags::HA_HANDLER, ctx));
+        if self.options.has_lifeline {
+            // More handlers would wait for the HA monitor.
+            let handler = ctx.pool("namenode lifeline handler", 1);
+            let server =
+                IpcServer::listen(port(LIFELINE_PORT), handler, tags::LIFELINE_HANDLER, ctx);
+            self.lifeline_server = Some(Box::new(server));
+        }
         let tag = tags::NAMENODE_HANDLER;
         self.namenode_server =
             Some(IpcServer::listen(port(NAMENODE_PORT), service_handlers, tag, ctx));

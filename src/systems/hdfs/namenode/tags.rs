@@ -61,6 +61,7 @@ tags! {
     TRASH_PERIOD = 39: "trash checkpoint interval",
     TRASH_LOCK = 40: "namesystem lock of the trash emptier",
     STATE_MONITOR = 41: "namenode ha monitor",
+    LIFELINE_HANDLER = 42: "namenode lifeline rpc handler",
 }
 
 /// First kind of the client that asks the active to roll.

@@ -74,7 +74,11 @@ impl Options {
                 loggers,
                 namespace: setup.namespace,
                 timeouts,
-                queue_limit_bytes: limit_mebibytes.saturating_mul(1_048_576),
+                // Upstream's bytes are an int: 2,048 MiB are negative, and as good as none.
+                queue_limit_bytes: match limit_mebibytes % 4_096 {
+                    mebibytes @ ..2_048 => mebibytes << 20,
+                    _ => 0,
+                },
                 rules: setup.rules.writer,
             },
             fetch: FetchTimeouts {

@@ -45,7 +45,7 @@ impl StreamOptions {
             files_kept: config.get(keys::HADR_CLIENT_FILES_KEPT),
             has_trash: config.get(keys::FS_TRASH_INTERVAL) != 0,
             block_bytes: config.get(keys::DFS_BLOCKSIZE).max(1),
-            copies: u8::try_from(config.get(keys::DFS_REPLICATION).max(1)).unwrap_or(u8::MAX),
+            copies: u8::try_from(config.get(keys::DFS_REPLICATION)).unwrap_or(u8::MAX),
             write_retries: config.get(keys::DFS_CLIENT_BLOCK_WRITE_RETRIES),
             close_delay: config.get(keys::DFS_CLIENT_LOCATE_FOLLOWING_BLOCK_INITIAL_DELAY_MS),
             close_retries: config.get(keys::DFS_CLIENT_LOCATE_FOLLOWING_BLOCK_RETRIES),

@@ -50,7 +50,8 @@ impl Life {
     }
 
     fn check(&mut self, request: HaRequest, ctx: &mut Ctx<'_>) {
-        let to = key(self.settings.local().namenode, self.settings.health);
+        let mut to = key(self.settings.local().namenode, self.settings.health);
+        to.server.port = self.settings.lifeline.unwrap_or(to.server.port);
         self.monitor_call = Some((self.ha.call_each_round(to, request, ctx), request));
     }
 

@@ -18,6 +18,7 @@ use crate::engine::time::SimDuration;
 use crate::history::ResourceName;
 use crate::protocols::elector::health::Pace;
 use crate::protocols::elector::{Contents, Rules};
+use crate::systems::hdfs::api::namenode_protocol::LIFELINE_PORT;
 use crate::systems::hdfs::fencing::{FencerSettings, graceful_fence_timeout};
 use crate::systems::hdfs::keys;
 
@@ -73,6 +74,8 @@ pub struct Settings {
     pub pace: Pace,
     /// Its calls.
     pub health: CallPolicy,
+    /// Their port, if it is not that of other calls (`getHealthMonitorAddress`).
+    pub lifeline: Option<u16>,
     /// `transitionToActive` of the local NameNode.
     pub promotion: CallPolicy,
     /// `transitionToStandby` of the local NameNode.
@@ -140,6 +143,8 @@ impl Settings {
                 span(keys::HA_HEALTH_MONITOR_RPC_TIMEOUT_MS),
                 count(keys::HA_HEALTH_MONITOR_RPC_CONNECT_MAX_RETRIES),
             ),
+            lifeline: (!config.get(keys::DFS_NAMENODE_LIFELINE_RPC_ADDRESS).is_empty())
+                .then_some(LIFELINE_PORT),
             promotion: proxy(span(keys::HA_FAILOVER_CONTROLLER_NEW_ACTIVE_RPC_TIMEOUT_MS), 1),
             demotion: proxy(graceful, 1),
             peers: proxy(graceful.times(2), 1),

@@ -49,7 +49,12 @@ impl BlocksOptions {
         let count = |key| usize::try_from(config.get(key)).unwrap_or(usize::MAX);
         let heartbeat = config.get(keys::DFS_HEARTBEAT_INTERVAL);
         let recheck = config.get(keys::DFS_NAMENODE_HEARTBEAT_RECHECK_INTERVAL);
-        let stale = config.get(keys::DFS_NAMENODE_STALE_DATANODE_INTERVAL);
+        // `DatanodeManager` raises these two to what the heartbeat asks for, in whole seconds.
+        let heartbeat_s = heartbeat.as_millis() / 1_000;
+        let stale = config
+            .get(keys::DFS_NAMENODE_STALE_DATANODE_INTERVAL)
+            .max(SimDuration::from_secs(3).times(heartbeat_s));
+        let deletions = config.get(keys::DFS_BLOCK_INVALIDATE_LIMIT).max(20 * heartbeat_s);
         let avoids_stale = config.get(keys::DFS_NAMENODE_AVOID_WRITE_STALE_DATANODE);
         BlocksOptions {
             datanodes: DatanodeOptions {
@@ -65,7 +70,7 @@ impl BlocksOptions {
                 streams: count(keys::DFS_NAMENODE_REPLICATION_MAX_STREAMS),
                 streams_hard_limit: count(keys::DFS_NAMENODE_REPLICATION_MAX_STREAMS_HARD_LIMIT),
                 pending_timeout: config.get(keys::DFS_NAMENODE_RECONSTRUCTION_PENDING_TIMEOUT_SEC),
-                deletions_max: count(keys::DFS_BLOCK_INVALIDATE_LIMIT),
+                deletions_max: usize::try_from(deletions).unwrap_or(usize::MAX),
             },
             recheck: if avoids_stale { recheck.min(stale) } else { recheck },
             redundancy_interval: config.get(keys::DFS_NAMENODE_REDUNDANCY_INTERVAL_SECONDS),
@@ -74,5 +79,22 @@ impl BlocksOptions {
             reads_stale_last: config.get(keys::DFS_NAMENODE_AVOID_READ_STALE_DATANODE),
             lease_hard_limit: config.get(keys::DFS_NAMENODE_LEASE_HARD_LIMIT_SEC),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_too_small_is_raised_as_upstream_raises_it() {
+        let options = BlocksOptions::read(
+            &Config::stock(keys::HADOOP_3_4)
+                .with("dfs.heartbeat.interval", "60")
+                .with("dfs.namenode.reconstruction.pending.timeout-sec", "0"),
+        );
+        assert_eq!(options.datanodes.stale, SimDuration::from_secs(180));
+        assert_eq!(options.redundancy.deletions_max, 1_200);
+        assert_eq!(options.redundancy.pending_timeout, SimDuration::from_secs(300));
     }
 }
