@@ -14,6 +14,7 @@ use crate::engine::time::SimDuration;
 use crate::scenario::Said;
 use crate::scenario::complaint::{distance, nearest};
 use crate::scenario::import::{host_and_port, same_host};
+use crate::scenario::linear_retry;
 
 const PROVIDER: &str = "dfs.client.failover.proxy.provider";
 /// Of Hadoop's own proxy providers.
@@ -56,6 +57,13 @@ const IMPATIENT: Rule = Rule {
     title: "clients give up before a failover ends",
     because: "a call fails after so many failovers, with a doubling pause between them",
 };
+const STAYING: Rule = Rule {
+    id: "clients/stay-with-the-dead",
+    severity: Severity::Warning,
+    title: "clients wait for a dead NameNode instead of failing over",
+    because: "this policy is for a NameNode without a standby, and holds for the connects of every \
+              proxy all the same (NameNodeProxiesClient; seen on 3.4.1, docs/FINDINGS.md)",
+};
 const UNALIGNED: Rule = Rule {
     id: "clients/stale-observer",
     severity: Severity::Warning,
@@ -67,7 +75,7 @@ const UNALIGNED: Rule = Rule {
 pub(super) const FAMILY: Family = Family {
     name: "clients",
     about: "whether clients find the active NameNode, and how long they look",
-    rules: &[&NO_PROVIDER, &ONE_NAMENODE, &IMPATIENT, &UNALIGNED],
+    rules: &[&NO_PROVIDER, &ONE_NAMENODE, &IMPATIENT, &STAYING, &UNALIGNED],
     find,
 };
 
@@ -79,6 +87,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
             found.extend(no_provider(design, service));
         }
         found.extend(impatient(design, service));
+        found.extend(staying(design, service));
     }
     found.extend(design.namespaces().iter().filter_map(|service| unaligned(design, service)));
     found.extend(one_namenode(design, &services));
@@ -89,6 +98,31 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 /// What gives the clients of a drill one of Hadoop's own classes.
 pub(super) fn provider(service: &Nameservice<'_>, class: &str) -> String {
     hadoop(&service.suffixed(PROVIDER), &format!("{PACKAGE}.{class}"))
+}
+
+fn staying(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    /// A failover takes as long anyway.
+    const BEARABLE: SimDuration = SimDuration::from_secs(30);
+    let namenode = service.namenodes[0];
+    let span = linear_retry(&design.scenario.settings.config_of(namenode))?.mean_total();
+    if span <= BEARABLE {
+        return None;
+    }
+    let reads = design.reads(namenode, "dfs.client.retry.policy.enabled");
+    let finding = Finding::about(&STAYING, design.written(&reads)).says(
+        format!(
+            "When a NameNode's process is dead, a client may call it for some {} s before it \
+             tries the other one.",
+            seconds(span)
+        ),
+        format!("{} = false", design.name_of(&reads)),
+    );
+    let killed = [fault("kill", "active-namenode", "10s", "never")];
+    let shows = Shows::Trouble(span.scaled(1, 2).min(SimDuration::from_secs(240)));
+    let drill =
+        Drill::new("the active NameNode is killed", Load::Writers(service.name), &killed, shows);
+    let drill = drill.advice(vec![hadoop(&reads.name, "false")]);
+    Some(Finding { drill: works(design, service).then_some(drill), ..finding })
 }
 
 /// An observer that is made by command stands in no file; that clients look for one tells of it.

@@ -149,7 +149,7 @@ impl<'a> Design<'a> {
     }
 
     /// Whether a NameNode starts as one; 3.3 has no key for that.
-    fn is_observer(&self, namenode: &Placed) -> bool {
+    pub(super) fn is_observer(&self, namenode: &Placed) -> bool {
         self.reads(namenode, "dfs.namenode.observer.enabled").text == "true"
             && self.scenario.settings.config_of(namenode).profile().0 != "hadoop-3.3"
     }

@@ -63,6 +63,13 @@ pub(super) const FEW_DIRECTORIES: Rule = Rule {
     because: "the shared journal and required directories do not count towards \
               dfs.namenode.edits.dir.minimum (NameNodeResourcePolicy)",
 };
+pub(super) const NO_QUEUE: Rule = Rule {
+    id: "disks/no-queue-for-journals",
+    severity: Severity::Warning,
+    title: "a JournalNode that is one batch behind is dropped",
+    because: "the limit is counted in bytes of 32 bits: 2,048 to 4,096 MiB come to 0 or less \
+              (IPCLoggerChannel)",
+};
 
 pub(super) const FAMILY: Family = Family {
     name: "disks",
@@ -75,6 +82,7 @@ pub(super) const FAMILY: Family = Family {
         &ONE_REPLICA,
         &FEW_EDITS,
         &FEW_DIRECTORIES,
+        &NO_QUEUE,
     ],
     find,
 };
@@ -95,10 +103,9 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.extend(shared_directory(design));
         found.extend(one_replica(design));
     }
-    found.extend(design.nameservices().iter().filter_map(|service| few_edits(design, service)));
-    found.extend(
-        design.nameservices().iter().filter_map(|service| few_directories(design, service)),
-    );
+    for rule in [few_edits, few_directories, no_queue] {
+        found.extend(design.nameservices().iter().filter_map(|service| rule(design, service)));
+    }
     found
 }
 
@@ -154,6 +161,28 @@ pub(super) fn directories(list: &str) -> Vec<&str> {
     let all =
         list.split(',').map(|one| one.trim().trim_start_matches("file://").trim_end_matches('/'));
     all.filter(|one| !one.is_empty() && !one.starts_with("qjournal://")).collect()
+}
+
+fn no_queue(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    let reads = design.reads(service.namenodes[0], "dfs.qjournal.queued-edits.limit.mb");
+    let bytes = reads.text.parse::<i32>().ok()?.wrapping_mul(1 << 20);
+    if 0 < bytes || service.filer.is_some() || service.journals.len() < 3 {
+        return None;
+    }
+    let finding = Finding::about(&NO_QUEUE, design.written(&reads)).says(
+        "A JournalNode that is late for a moment gets no edits until the log is rolled. If another \
+         one is lost meanwhile, the active NameNode may end itself.",
+        format!("{} = 10", design.name_of(&reads)),
+    );
+    let (late, others) = service.journals.split_first()?;
+    let killed =
+        others[..others.len() / 2].iter().map(|one| fault("kill", &one.name, "15s", "never"));
+    let faults =
+        Vec::from_iter([fault("pause", &late.name, "10s", "2s")].into_iter().chain(killed));
+    let injury = "a JournalNode pauses for 2 s, and then a minority of the others is killed";
+    let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Exit);
+    let drill = drill.advice(vec![hadoop(&reads.name, "10")]);
+    Some(Finding { drill: works(design, service).then_some(drill), ..finding })
 }
 
 fn few_directories(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {

@@ -62,6 +62,12 @@ pub(super) const TWO_LOCKS: Rule = Rule {
     because: "each reads ha.zookeeper.parent-znode with the suffix of its own NameNode \
               (DFSZKFailoverController.create)",
 };
+pub(super) const ALL_OBSERVE: Rule = Rule {
+    id: "failover/observers-only",
+    severity: Severity::Lethal,
+    title: "every NameNode starts as an observer",
+    because: "the controller of an observer stays out of the election (ZKFailoverController)",
+};
 const SAFEMODE: Rule = Rule {
     id: "failover/waits-for-safe-mode",
     severity: Severity::Warning,
@@ -73,7 +79,16 @@ const SAFEMODE: Rule = Rule {
 pub(super) const FAMILY: Family = Family {
     name: "failover",
     about: "whether somebody decides who is active",
-    rules: &[&MANUAL, &ALONE, &QUORUM_UNREADABLE, &STRANGERS, &LEFT_OUT, &TWO_LOCKS, &SAFEMODE],
+    rules: &[
+        &MANUAL,
+        &ALONE,
+        &QUORUM_UNREADABLE,
+        &STRANGERS,
+        &LEFT_OUT,
+        &TWO_LOCKS,
+        &ALL_OBSERVE,
+        &SAFEMODE,
+    ],
     find,
 };
 
@@ -87,11 +102,26 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.extend(unreachable_quorum(design, service));
         found.extend(unnamed_quorum(design, service));
         found.extend(left_out(design, service));
+        found.extend(all_observe(design, service));
         found.extend(two_locks(design, service));
         found.extend(waits_for_safe_mode(design, service));
     }
     found.extend(strangers(design));
     found
+}
+
+fn all_observe(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    if !service.automatic || !service.namenodes.iter().all(|one| design.is_observer(one)) {
+        return None;
+    }
+    let reads = design.reads(service.namenodes[0], "dfs.namenode.observer.enabled");
+    let finding = Finding::about(&ALL_OBSERVE, design.written(&reads)).says(
+        "None becomes active, and nobody writes.",
+        format!("{} = false, on two of them at least", design.name_of(&reads)),
+    );
+    let drill = Drill::new("all daemons start", Load::Writers(service.name), &[], Shows::Outage);
+    let drill = drill.advice(vec![hadoop(&reads.name, "false")]);
+    Some(Finding { drill: works(design, service).then_some(drill), ..finding })
 }
 
 fn two_locks(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {

@@ -97,7 +97,7 @@ enum Method {
     Ssh,
     /// `/bin/true` and its like.
     Nothing,
-    /// `/bin/false` and its like.
+    /// `/bin/false` and its like; `powershell`, since hosts are taken for Linux.
     Fails,
     Script(String),
     /// A Java class of somebody's own.
@@ -113,7 +113,8 @@ fn methods(text: &str) -> Vec<Method> {
         Ok(Line::Shell(command)) if NOTHING.contains(&command.trim()) => Method::Nothing,
         Ok(Line::Shell(command)) if always_fails(command) => Method::Fails,
         Ok(Line::Shell(command)) => Method::Script(command.trim().to_string()),
-        Ok(Line::Powershell | Line::Class(_)) => Method::Class,
+        Ok(Line::Powershell) => Method::Fails,
+        Ok(Line::Class(_)) => Method::Class,
         Err(line) => Method::Unreadable(line.to_string()),
     });
     methods.collect()
@@ -127,6 +128,12 @@ pub(super) fn needs_the_old_host(design: &Design<'_>, service: &Nameservice<'_>)
 /// Whether ssh is tried at all.
 pub(super) fn tries_ssh(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
     each(design, service).iter().any(|fencing| fencing.methods.contains(&Method::Ssh))
+}
+
+/// Whether every fencing begins with an ssh that has a key.
+pub(super) fn tries_ssh_first(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
+    let ways = each(design, service);
+    ways.iter().all(|way| way.methods.first() == Some(&Method::Ssh) && !lacks_key(&way.keys))
 }
 
 /// Whether a NameNode has no method at all.
@@ -327,8 +334,11 @@ impl Fencing<'_> {
             return None;
         }
         let (instead, advice) = self.with(self.sound());
-        let finding = Finding::about(&ALWAYS_FAILS, self.said())
-            .says(format!("When {} dies, the other one is not promoted.", self.active()), instead);
+        let mut says = format!("When {} dies, the other one is not promoted.", self.active());
+        if lines(&self.text.text).any(|line| matches!(line, Ok(Line::Powershell))) {
+            says += " Unless these hosts run Windows: powershell(…) works only there.";
+        }
+        let finding = Finding::about(&ALWAYS_FAILS, self.said()).says(says, instead);
         let killed = [fault("kill", "active-namenode", "10s", "never")];
         let drill =
             Drill::new("the active NameNode is killed", self.writers(), &killed, Shows::Outage);

@@ -101,9 +101,11 @@ pub fn check(design: &Design<'_>) -> Checked {
     if lacks_successor || clients.any(|client| is_named(&client.name)) {
         findings.iter_mut().for_each(|finding| finding.drill = None);
     }
-    // Or on one active NameNode.
-    let ends_all =
-        |one: &Finding| [&disks::FEW_DIRECTORIES, &failover::TWO_LOCKS].contains(&one.rule);
+    // Or on one active NameNode, with all its journals.
+    let ends_all = |one: &Finding| {
+        [&disks::FEW_DIRECTORIES, &disks::NO_QUEUE, &failover::TWO_LOCKS, &failover::ALL_OBSERVE]
+            .contains(&one.rule)
+    };
     if findings.iter().any(ends_all) {
         findings.iter_mut().filter(|one| !ends_all(one)).for_each(|one| one.drill = None);
     }

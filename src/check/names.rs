@@ -1,6 +1,6 @@
 //! Names: ids and hosts that do not match.
 //!
-//! Here: suffixes that name nobody, addresses of one NameNode on two hosts, closed ports.
+//! Here: suffixes that name nobody, addresses of one NameNode on two hosts, ports closed or taken.
 //! Never here: misspelt keys (`keys`).
 //! Modelled on: Hadoop `DFSUtil.addKeySuffixes`.
 
@@ -38,6 +38,13 @@ const PORT: Rule = Rule {
     title: "servers are called at a port on which they do not listen",
     because: "the callers' list and the servers' own port are two lines, and nothing compares them",
 };
+const PORT_TAKEN: Rule = Rule {
+    id: "names/port-taken",
+    severity: Severity::Warning,
+    title: "two servers on one port of one host",
+    because: "a NameNode opens a port for each of its addresses, and its controller one beside \
+              them; none looks for another if its own is taken (ipc.Server.bind)",
+};
 const ADDRESSES_MOVE: Rule = Rule {
     id: "names/addresses-move",
     severity: Severity::Note,
@@ -50,12 +57,13 @@ const ADDRESSES_MOVE: Rule = Rule {
 pub(super) const FAMILY: Family = Family {
     name: "names",
     about: "ids and hosts that do not match",
-    rules: &[&NOBODY, &TWO_HOSTS, &PORT, &ADDRESSES_MOVE],
+    rules: &[&NOBODY, &TWO_HOSTS, &PORT, &PORT_TAKEN, &ADDRESSES_MOVE],
     find,
 };
 
 const RPC: &str = "dfs.namenode.rpc-address";
 const SERVICE_RPC: &str = "dfs.namenode.servicerpc-address";
+const LIFELINE: &str = "dfs.namenode.lifeline.rpc-address";
 const HTTP: &str = "dfs.namenode.http-address";
 const BIND_HOST: &str = "dfs.namenode.http-bind-host";
 /// A key of its own, although it looks like the one above with a suffix.
@@ -70,7 +78,7 @@ pub(super) const SUFFIXED: &[&str] = &[
     HTTP,
     "dfs.namenode.https-address",
     SERVICE_RPC,
-    "dfs.namenode.lifeline.rpc-address",
+    LIFELINE,
     SHARED,
     NAMENODES,
     PROVIDER,
@@ -113,6 +121,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     for service in &design.nameservices() {
         found.extend(port_of_zookeeper(design, service));
         found.extend(port_of_journals(design, service));
+        found.extend(service.namenodes.iter().filter_map(|one| port_taken(design, service, one)));
     }
     found
 }
@@ -173,6 +182,58 @@ fn port_of_journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Fi
     let killed = [fault("kill", "journalnode", "10s", "never")];
     let injury = "the JournalNodes refuse every connection";
     Some(finding.shown_by(Drill::new(injury, Load::Writers(service.name), &killed, Shows::Outage)))
+}
+
+/// A port of a NameNode or its controller that another line gives away as well. Hosts must be spelt
+/// alike: two names of one machine may be two of its addresses.
+fn port_taken(
+    design: &Design<'_>,
+    service: &Nameservice<'_>,
+    namenode: &Placed,
+) -> Option<Finding> {
+    let line = |key: &str| {
+        let name = format!("{}.{}", service.suffixed(key), namenode.name);
+        design.all_of(key).find(|said| said.key == name)
+    };
+    let mut own = Vec::from_iter(
+        [RPC, SERVICE_RPC, LIFELINE, HTTP]
+            .into_iter()
+            .filter_map(line)
+            .map(|said| (said.name.clone(), Some(said), host_and_port(&said.value))),
+    );
+    let controller = design.controller_reads(namenode, "dfs.ha.zkfc.port");
+    if service.automatic {
+        let (host, _) = host_and_port(&line(SERVICE_RPC).or_else(|| line(RPC))?.value);
+        let address = (host, Some(controller.text.as_str()));
+        own.push((design.name_of(&controller), design.written(&controller), address));
+    }
+    let lists = [design.first_of(&[&service.suffixed(SHARED), SHARED]), quorum_of(design, service)];
+    let listed = lists.into_iter().flatten().flat_map(|said| {
+        let addresses = said.value.split([';', ',', '/']).map(host_and_port);
+        addresses.map(move |address| (said.name.clone(), Some(said), address))
+    });
+    let listed = Vec::from_iter(listed);
+    own.iter().enumerate().find_map(|(at, (name, said, address))| {
+        let number = port(address.1?).filter(|number| *number != 0)?;
+        let (other, its, _) = own[..at].iter().chain(&listed).find(|one| one.2 == *address)?;
+        let finding = Finding::about(&PORT_TAKEN, said.or(*its)).says(
+            format!(
+                "{name} and {other} are both port {number} of one host. Unless the daemons start \
+                 with other files, whoever opens it second ends with a BindException."
+            ),
+            "a port of its own for each",
+        );
+        let faults = [("standby-namenode", "10s"), ("active-namenode", "20s")];
+        let faults = faults.map(|(whom, at)| fault("kill", whom, at, "never"));
+        let injury = "the standby is the one that ends, and the active NameNode is killed";
+        let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Outage);
+        let drill = match *name == design.name_of(&controller) {
+            true => without_controllers(service),
+            false => drill.advice(vec![format!("{FAULTS}[{}]", faults[1])]),
+        };
+        let is_pair = design.of_role("namenode").count() == 2;
+        Some(Finding { drill: (is_pair && works(design, service)).then_some(drill), ..finding })
+    })
 }
 
 /// The journals come back at once, elsewhere; the fault lasts as long as JVMs keep an address.

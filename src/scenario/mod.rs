@@ -41,3 +41,4 @@ pub use source::FileReader;
 pub use vocabulary::Vocabulary;
 
 pub use crate::systems::hdfs::fencing::methods as fencing;
+pub use crate::systems::hdfs::file_system::linear_retry;

@@ -142,7 +142,9 @@ pub(super) const FAMILY: Family = Family {
         &HEALTH_RARE,
         &waits::HEALTH_LONG,
         &waits::GRACEFUL_ENDLESS,
+        &waits::PING_ZERO,
         &waits::GRACEFUL_LONG,
+        &waits::CONNECT_ENDLESS,
         &waits::SYNC_LONG,
         &WRITE_SHORT,
         &CALL_SHORT,
@@ -189,6 +191,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
             found.extend(view.health_rare());
             found.extend(view.health_long());
             found.extend(view.graceful());
+            found.extend(view.ping_zero());
+            found.extend(view.connects());
             found.extend(view.retry());
         }
         if service.filer.is_none() {

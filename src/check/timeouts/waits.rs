@@ -1,6 +1,6 @@
 //! Waits: limits that a failover sits out when somebody hangs or falls silent.
 //!
-//! Here: long health checks, the graceful fence, the patience of ZooKeeper's followers.
+//! Here: long health checks, the graceful fence, connects, the patience of ZooKeeper's followers.
 //! Never here: limits that fire too early.
 //! Modelled on: Hadoop `FailoverController.tryGracefulFence`, `HealthMonitor`; ZooKeeper
 //! `Learner.syncWithLeader`.
@@ -8,7 +8,8 @@
 use super::{HEALTH, SESSION, SESSION_STOCK, View, granted, s};
 use crate::check::design::{Design, Nameservice};
 use crate::check::drill::{Drill, Load, Shows, fault, hadoop, seconds, zookeeper};
-use crate::check::failover::works;
+use crate::check::failover::{outlives_a_host, works};
+use crate::check::fencing::tries_ssh_first;
 use crate::check::finding::{Finding, Rule, Severity};
 use crate::engine::time::SimDuration;
 use crate::scenario::said::Reads;
@@ -32,11 +33,25 @@ pub(super) const GRACEFUL_ENDLESS: Rule = Rule {
     because: "0 is no limit, and no fencing method is tried before that call has failed \
               (FailoverController.tryGracefulFence)",
 };
+pub(super) const PING_ZERO: Rule = Rule {
+    id: "timeouts/ping-interval-zero",
+    severity: Severity::Lethal,
+    title: "no call has a time-out",
+    because: "a caller looks at the clock only when it is time for a ping, and with an interval of \
+              0 its socket waits for ever (ipc.Client.Connection)",
+};
 pub(super) const GRACEFUL_LONG: Rule = Rule {
     id: "timeouts/graceful-fence-long",
     severity: Severity::Warning,
     title: "the old active is waited for longer than a session",
     because: "no fencing method is tried before that call has failed (C07)",
+};
+pub(super) const CONNECT_ENDLESS: Rule = Rule {
+    id: "timeouts/connect-endless",
+    severity: Severity::Warning,
+    title: "a lost host is called until TCP gives up",
+    because: "0 is no limit, and Linux repeats a request for a connection for about two minutes \
+              (tcp_syn_retries)",
 };
 pub(super) const SYNC_LONG: Rule = Rule {
     id: "timeouts/sync-limit-long",
@@ -48,6 +63,8 @@ pub(super) const SYNC_LONG: Rule = Rule {
 
 /// Those who fear collections of very large heaps ask for as much.
 const HEALTH_MOST: SimDuration = s(300);
+/// TCP's own limit comes little later.
+const CONNECT_MOST: SimDuration = s(120);
 /// zoo_sample.cfg has ten seconds.
 const SYNC_MOST: SimDuration = s(60);
 
@@ -59,7 +76,16 @@ pub(in crate::check) fn replaces_within(
 ) -> bool {
     let limit = |key| design.controller_reads(service.namenodes[0], key).span.unwrap_or_default();
     let [health, dump, graceful] = [HEALTH, DUMP, GRACEFUL].map(limit);
-    !health.min(graceful).is_zero() && health.saturating_add(dump).saturating_add(graceful) <= span
+    pings_at_zero(design, service).is_none()
+        && !health.min(graceful).is_zero()
+        && health.saturating_add(dump).saturating_add(graceful) <= span
+}
+
+/// The controllers' ping interval, if it switches their time-outs off.
+fn pings_at_zero(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Reads> {
+    let [pings, interval] = ["ipc.client.ping", "ipc.ping.interval"]
+        .map(|key| design.controller_reads(service.namenodes[0], key));
+    (pings.text == "true" && interval.span?.is_zero()).then_some(interval)
 }
 
 /// Whether they let a failover from a lost host take about as long as it does by stock.
@@ -82,6 +108,12 @@ impl View<'_> {
         Some(self.when_it_hangs(&HEALTH_LONG, (&reads, "45000"), says, Shows::NoFailover))
     }
 
+    pub(super) fn ping_zero(&self) -> Option<Finding> {
+        let reads = pings_at_zero(self.design, self.service)?;
+        let says = "A health check never ends, so an active NameNode that hangs is never replaced.";
+        Some(self.when_it_hangs(&PING_ZERO, (&reads, "60000"), says.to_string(), Shows::NoFailover))
+    }
+
     pub(super) fn graceful(&self) -> Option<Finding> {
         let [reads, session] = [GRACEFUL, SESSION]
             .map(|key| self.design.controller_reads(self.service.namenodes[0], key));
@@ -102,6 +134,32 @@ impl View<'_> {
         let shows = Shows::Fencing(span.min(s(120)));
         let is_long = session.span?.max(SESSION_STOCK) < span;
         is_long.then(|| self.when_it_hangs(&GRACEFUL_LONG, (&reads, "5000"), says, shows))
+    }
+
+    /// Of the graceful fence, and of ssh.
+    pub(super) fn connects(&self) -> impl Iterator<Item = Finding> {
+        let ssh = tries_ssh_first(self.design, self.service);
+        let ssh = ssh.then_some(("dfs.ha.fencing.ssh.connect-timeout", "30000"));
+        let keys = [("ipc.client.connect.timeout", "20000")].into_iter().chain(ssh);
+        let is_silent = self.design.scenario.topology.network.unreachable_after.is_none();
+        keys.filter(move |_| is_silent).filter_map(|(key, better)| self.connect(key, better))
+    }
+
+    fn connect(&self, key: &str, better: &str) -> Option<Finding> {
+        let reads = self.design.controller_reads(self.service.namenodes[0], key);
+        reads.span.filter(|span| span.is_zero() || CONNECT_MOST < *span)?;
+        let finding = Finding::about(&CONNECT_ENDLESS, self.design.written(&reads)).says(
+            "When the active NameNode's host is lost and the network does not call it unreachable, \
+             fencing takes two minutes or more, and nobody is promoted meanwhile.",
+            format!("{} = {better}", self.design.name_of(&reads)),
+        );
+        let lost = fault("power-loss", "active-namenode", "10s", "never");
+        let drill = self
+            .drill("the active NameNode's host loses power", lost, Shows::Fencing(CONNECT_MOST))
+            .set(hadoop(CONNECTS, "0")) // one attempt is timed
+            .advice(vec![hadoop(&reads.name, better)]);
+        let drill = outlives_a_host(self.design, self.service).then_some(drill);
+        Some(Finding { drill, ..finding })
     }
 
     fn when_it_hangs(

@@ -414,6 +414,7 @@ impl Deriver<'_> {
             Some(shared) => self.shared_edits(group, &shared)?,
             None => self.stand_ins(JOURNALNODE, "unknown-jn"),
         }
+        slips::all_share_edits(self.keys, group, ids)?;
         self.one_journal(group, ids)?;
         Ok(automatic)
     }

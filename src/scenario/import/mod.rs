@@ -403,6 +403,13 @@ impl Importer<'_> {
             if found.key.name() == "dfs.ha.fencing.methods" {
                 self.note_scripts(set);
             }
+            if found.key.name() == "dfs.datanode.socket.write.timeout" && set.value == "0" {
+                let note = format!(
+                    "{name} is 0: taken for no limit, but clients of 3.4.1 that read it fail \
+                     whenever they wait for an acknowledgement"
+                );
+                self.notes.push((set.place, note));
+            }
             let is_hives = family == "hive" && is_span(found.key);
             let value =
                 if is_hives { hive::span(found.key.name(), &set.value) } else { set.value.clone() };
@@ -458,7 +465,10 @@ impl Importer<'_> {
             let Some(found) = find(&keys.rows, name) else { continue };
             // -1 says what the stock value says.
             if line.value != "-1" {
-                let value = (line.value.as_str(), line.place);
+                // A scenario's 0 stands for that -1; upstream's is as good as a millisecond.
+                let is_least = line.value == "0"
+                    && matches!(name, "minSessionTimeout" | "leader.maxTimeToWaitForEpoch");
+                let value = (if is_least { "1" } else { line.value.as_str() }, line.place);
                 if let Some(value) = self.checked(found.key, name, value)? {
                     keys.add(found.name, value, line.place);
                 }

@@ -39,6 +39,20 @@ pub(super) fn no_journal_was_meant(keys: &Resources) -> Result<(), Wrong> {
     Err(Wrong::at(set.place, claim).hint(hint))
 }
 
+/// A file that says whose it is need not tell of the others.
+pub(super) fn all_share_edits(keys: &Resources, group: &str, ids: &[String]) -> Result<(), Wrong> {
+    let set = |key: &str| keys.set.get(key).filter(|set| !set.value.is_empty());
+    let of_all = format!("{SHARED}.{group}");
+    if [SHARED, &of_all, "dfs.ha.namenode.id"].into_iter().any(|key| set(key).is_some()) {
+        return Ok(());
+    }
+    let own = |id: &String| set(&format!("{of_all}.{id}"));
+    let lacking = ids.iter().find(|id| own(id).is_none());
+    let Some((set, id)) = ids.iter().find_map(own).zip(lacking) else { return Ok(()) };
+    let claim = format!("{}: {id} has no such line, and shares no edits", shortened(&set.name));
+    Err(Wrong::at(set.place, claim).hint(format!("expected {of_all}, which all of them read")))
+}
+
 /// Who calls the one would reach the other.
 pub(super) fn addresses_differ(keys: &Resources, group: &str, ids: &[String]) -> Result<(), Wrong> {
     for key in [RPC, "dfs.namenode.servicerpc-address"] {

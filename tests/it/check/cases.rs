@@ -336,5 +336,26 @@ pub(super) const CASES: &[(&str, Case)] = &[
     ),
     ("names/port-of-nobody", Lines(&["zoo.clientPort = 2182"])),
     ("names/port-of-nobody", Lines(&["dfs.journalnode.rpc-address = 0.0.0.0:9485"])),
+    ("timeouts/ping-interval-zero", Lines(&["ipc.ping.interval = 0"])),
+    ("failover/observers-only", Set(BASE, &["config.hdfs.dfs.namenode.observer.enabled=true"])),
+    ("clients/stay-with-the-dead", Lines(&["dfs.client.retry.policy.enabled = true"])),
+    ("disks/no-queue-for-journals", Lines(&["dfs.qjournal.queued-edits.limit.mb = 2048"])),
+    ("names/port-taken", Lines(&["dfs.ha.zkfc.port = 8020"])),
+    ("timeouts/connect-endless", Lines(&["ipc.client.connect.timeout = 0"])),
+    (
+        "timeouts/connect-endless",
+        Set(
+            BASE,
+            &[
+                KEY,
+                "config.hdfs.dfs.ha.fencing.methods=\"sshfence\\nshell(/bin/true)\"",
+                "config.hdfs.dfs.ha.fencing.ssh.connect-timeout=0",
+            ],
+        ),
+    ),
+    (
+        "fencing/always-fails",
+        Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=powershell(NameNode)"]),
+    ),
     ("statements/dropped-without-a-word", Set(METASTORES, &["topology.roles.metastore-lvs=1"])),
 ];

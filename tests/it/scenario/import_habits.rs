@@ -53,6 +53,7 @@ fn what_no_daemon_starts_with_is_refused() {
         (("a", "b"), "dataDir=/d\nmaxSessionTimeout=5000", "minSessionTimeout (6000)"),
         (("a", "b"), "minSessionTimeout=3\nmaxSessionTimeout=2", "no server starts"),
         (("a", "b"), "quorum.auth.learnerRequireSasl=true", "without quorum.auth.enableSasl"),
+        (("dfs.namenode.handler.count", "0"), "", "more than 0"),
         (("ipc.maximum.data.length", "500000"), "", "no NameNode starts"),
         (("ha.health-monitor.check-interval.ms", "-1"), "", "not negative, found \"-1\""),
     ] {
@@ -94,6 +95,14 @@ fn a_negative_span_means_what_it_does_to_hadoop() {
         assert_noted(&imported, "is negative");
         runs(&imported);
     }
+}
+
+#[test]
+fn a_zero_that_means_something_else_upstream_is_not_passed_on_in_silence() {
+    let keys = [("dfs.datanode.socket.write.timeout", "0")];
+    let imported = imported(&keys, &[("zoo.cfg", "minSessionTimeout=0")]);
+    assert!(imported.toml.contains("\"minSessionTimeout\" = 1 #"), "{}", imported.toml);
+    assert_noted(&imported, "clients of 3.4.1");
 }
 
 #[test]
@@ -312,6 +321,7 @@ fn a_slip_does_not_pass_for_another_cluster() {
     for (site, why) in [
         (pair_and(&[]).replace(SHARED, "dfs.namenode.shared.edit.dir"), "share no edits"),
         (pair_and(&[]).replace(SHARED, &format!("{SHARED}.mycluster")), "share no edits"),
+        (pair_and(&[]).replace(SHARED, &format!("{SHARED}.ns.a")), "b has no such line"),
         (pair_and(&[("dfs.internal.nameservices", "old")]), "unknown nameservice \"old\""),
         (twice("dfs.namenode.rpc-address"), "a has this address"),
         (twice("dfs.namenode.servicerpc-address"), "a has this address"),
