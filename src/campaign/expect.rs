@@ -40,6 +40,10 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
         }
         for (phase, bound) in &expect.phases {
             let phases = record.services.iter().find(|one| one.name == *service);
+            if phases.is_none_or(|service| service.measure.rto.censored()) {
+                say(format!("phase {phase} was not measured: no outage of {service} has ended"));
+                continue;
+            }
             let spans = phases.into_iter().flat_map(|service| &service.phases);
             let span = spans
                 .filter(|found| found.name == *phase)
@@ -48,7 +52,7 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
                 say(format!("phase {phase} lasted {span} s, expected {}", shown(*bound)));
             }
         }
-        let struck = record.faults.iter().filter_map(|fault| fault.at).min();
+        let struck = super::validate::onset(scenario, record);
         for (note, bound) in &expect.moments {
             let first = record.moments.iter().find(|moment| moment.name == *note);
             let after = first.zip(struck).map(|(first, struck)| first.at.since(struck));
@@ -60,6 +64,11 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
         for violation in asked.of_run(record).0 {
             say(violation.claim);
         }
+    }
+    let is_idle = |record: &Record| record.faults.iter().all(|fault| fault.at.is_none());
+    // A verdict, where one is expected, tells of that itself.
+    if expect.verdict.is_none() && !scenario.faults.is_empty() && records.iter().all(is_idle) {
+        wrong.push("under no seed did a fault strike".to_string());
     }
     let each = asked.unmeasured(records).filter(|one| one.statistic == Statistic::Each);
     wrong.extend(each.map(|one| format!("{}: nothing was measured", one.text)));

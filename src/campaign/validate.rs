@@ -228,7 +228,7 @@ fn of_client(measure: &ServiceMeasure, silence: SimDuration) -> Seen {
 }
 
 /// When the first fault struck; what brought the design up in its warm-up is none.
-fn onset(scenario: &Scenario, record: &Record) -> Option<SimTime> {
+pub(super) fn onset(scenario: &Scenario, record: &Record) -> Option<SimTime> {
     let zero = SimTime::START + scenario.run.warm_up;
     record.faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min()
 }

@@ -13,6 +13,7 @@ use super::files::read_json;
 use super::which::WhichRun;
 use super::{Failure, Outcome, compare, fuzz};
 use crate::campaign::expect::disappointments;
+use crate::campaign::fuzz::about::About;
 use crate::faults::{Fault, Kind, Trigger};
 use crate::oracle::{Gap, PROPERTIES};
 use crate::report::run_json::hex;
@@ -54,11 +55,15 @@ pub(super) fn judge(path: &str, runs: u64, ci: &CiArgs, registry: &Registry) -> 
     let read = files.iter().map(|file| Ok((file, read(&file.to_string_lossy(), &words)?)));
     let mut read: Vec<_> = read.collect::<Result<_, _>>()?; // a wrong one is told before any is run
     // The others are there to be included.
-    read.retain(|(_, one)| one.finding.is_some() || one.expect != Expect::default());
+    let is_other = |one: &Scenario| one.finding.is_none() && one.expect == Expect::default();
+    let others = Vec::from_iter(read.extract_if(.., |(_, one)| is_other(one)));
     if read.is_empty() {
         let why =
             "no [finding], which `hadr fuzz` writes, and no [expect]; `hadr run` runs the rest";
         return Err(Failure::BadInput(format!("{path}: {why}")));
+    }
+    for (file, _) in others.iter().filter(|(_, one)| !one.is_architecture()) {
+        complain(&format!("{}: it has faults and expects nothing: not judged", file.display()));
     }
     let (mut all, mut failure) = (Vec::new(), None);
     for (file, scenario) in &read {
@@ -177,10 +182,19 @@ fn one(
     let is_to_hold = scenario.expect.verdict != Some(ExpectedVerdict::Violated);
     let was_seen = !finding.digests[1].is_empty();
     let mut changes = changes(finding, &record, registry);
+    if !(scenario.expect.measures.is_empty() && scenario.expect.phases.is_empty()) {
+        changes += "; the bounds of [expect] are not judged in a finding";
+    }
     if unexpected.is_none() && is_to_hold && was_seen && is_another && 0 < runs {
-        match fuzz::breaks_again(file, finding, runs, registry)? {
-            None => outcome.push_str(&format!(", also with its faults at {runs} other moments")),
-            Some(how) => {
+        match fuzz::at_other_moments(file, finding, runs, registry)? {
+            (About { held, others, .. }, None) => {
+                outcome += &format!(", also with its faults at {held} of {runs} other moments");
+                if !others.is_empty() {
+                    outcome += &format!(" (others break {})", Vec::from_iter(others).join(", "));
+                }
+                unexpected = (held == 0).then_some(Told::INCONCLUSIVE);
+            }
+            (_, Some(how)) => {
                 unexpected = Some(&finding.property);
                 outcome.push_str(" in this run, but is not mended");
                 changes.push_str(&format!(". It breaks in:\n     {how}"));
@@ -231,6 +245,8 @@ fn outcome<'a>(
     let injuries = plan.filter(|(fault, _)| injures(fault));
     let struck: Vec<bool> = injuries.map(|(_, fate)| fate.at.is_some()).collect();
     let is_to_break = scenario.expect.verdict == Some(ExpectedVerdict::Violated);
+    let needs_clients = own.starts_with("service/") || own.starts_with("audit/");
+    let idle = struck.iter().filter(|has_struck| !**has_struck).count();
     match broken().next() {
         _ if broken().any(|property| property == own) => {
             ((!is_to_break).then_some(own), format!("{own} breaks"))
@@ -240,8 +256,12 @@ fn outcome<'a>(
         None if struck.contains(&false) && !struck.contains(&true) => {
             (Some(Told::INCONCLUSIVE), "none of its faults strikes any more".to_string())
         }
+        None if needs_clients && scenario.loads.is_empty() => {
+            (Some(Told::INCONCLUSIVE), "the design has no workload any more".to_string())
+        }
         None => match record.gaps.iter().find(|gap| hides(gap, own)) {
             Some(gap) => (Some(Told::INCONCLUSIVE), format!("{own} was not seen to hold: {gap}")),
+            None if 0 < idle => (None, format!("{own} holds ({idle} of its faults never struck)")),
             None => (None, format!("{own} holds")),
         },
     }

@@ -11,6 +11,7 @@ use super::common::print;
 use super::which::WhichRun;
 use super::{Failure, Outcome, replay};
 use crate::engine::note::Stamped;
+use crate::report::run_json::hex;
 use crate::runner::{Session, Watch};
 use crate::scenario::Vocabulary;
 use crate::systems::Registry;
@@ -23,6 +24,14 @@ fn meant(which: WhichRun, seed: u64, registry: &Registry) -> Result<WhichRun, Fa
     if which.scenario.ends_with(".json")
         && let Some(stored) = replay::stored_run(&which.scenario)?
     {
+        // Its history is not stored, only how to make it.
+        let again = stored.which.simulate(registry.clone(), Watch::default())?.record;
+        if hex(again.history_digest) != stored.history_digest {
+            return Err(Failure::BadInput(format!(
+                "{0}: its scenario or a model has changed since; see `hadr replay {0}`",
+                which.scenario
+            )));
+        }
         return Ok(stored.which);
     }
     let words = Vocabulary::of(registry);

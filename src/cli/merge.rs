@@ -43,9 +43,10 @@ pub(super) struct MergeArgs {
     output: OutputArgs,
 }
 
-pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
+/// All parts of one campaign with their paths, in order.
+fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
     let mut shards = Vec::new();
-    for path in &args.shards {
+    for path in paths {
         let path = path.display();
         let bad = |why: String| Failure::BadInput(format!("{path}: {why}"));
         let text = Disk.read(&path.to_string()).map_err(bad)?;
@@ -76,6 +77,13 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
             shards.len()
         )));
     }
+    Ok(shards)
+}
+
+pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
+    let file = args.shards[0].to_string_lossy();
+    let shards = args.ci.or_tell(gather(&args.shards), &file, "hadr merge".to_string())?;
+    let (first, Shard { asked, .. }) = &shards[0];
     let unknown =
         Failure::BadInput(format!("{first}: line 1: it is of no campaign of this version"));
     let words = asked["command"].as_str().and_then(unquoted).unwrap_or_default();

@@ -5,10 +5,10 @@
 //! Modelled on: Morris 1991.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use super::Failure;
-use super::common::{is_of_disaster, read_scenario};
+use super::campaign::{stopped_by_user, was_stopped};
+use super::common::{complain, is_of_disaster, read_scenario};
 use super::compare::{CompareArgs, Design, Grid};
 use super::files::Disk;
 use crate::campaign::pool::Pool;
@@ -92,17 +92,22 @@ pub(super) fn of_designs(
             continue;
         };
         let disaster = grid.disasters.iter().find(|one| one.name == cell.disaster);
-        screened.push(of_design(args, (design, disaster), &cell.disaster, registry)?);
+        let Some(one) = of_design(args, (design, disaster), &cell.disaster, registry)? else {
+            complain(&format!("interrupted: from {name} on no design is screened"));
+            break;
+        };
+        screened.push(one);
     }
     Ok(screened)
 }
 
+/// `None`: the user has stopped it.
 fn of_design(
     args: &CompareArgs,
     (design, disaster): (&Design, Option<&Disaster>),
     under: &str,
     registry: &Registry,
-) -> Result<Screened, Failure> {
+) -> Result<Option<Screened>, Failure> {
     let (words, shared) = (Vocabulary::of(registry), Arc::new(registry.clone()));
     let turned = |sets: &[String]| {
         let mut set = design.set.clone();
@@ -119,19 +124,22 @@ fn of_design(
             runs.push((Arc::new(turned(&step.sets(&knobs))?), args.seed + nth));
         }
     }
-    let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &stopped_by_user() };
     let records = pool.run(runs.len(), |at| {
         let (scenario, seed) = runs[at].clone();
         Session::open(scenario, shared.clone(), seed, Watch::default()).map(Session::finish)
     });
     let records = records.map_err(|panicked| Failure::of_run(&panicked, args.reproduce()))?;
+    if was_stopped() {
+        return Ok(None);
+    }
     let records: Vec<_> =
         records.into_iter().collect::<Result<_, _>>().map_err(Failure::BadInput)?;
     let walked: Vec<_> = records.chunks(knobs.len() + 1).map(<[_]>::to_vec).collect();
-    Ok(Screened {
+    Ok(Some(Screened {
         architecture: design.scenario.name.clone(),
         disaster: under.to_string(),
         trajectories: walked.len(),
         rankings: rankings(&knobs, &walked),
-    })
+    }))
 }

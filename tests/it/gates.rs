@@ -6,9 +6,10 @@
 
 use crate::cli::{Folder, outcome};
 
-const ENSEMBLE: &str = "[topology.roles]\nzookeeper = 3\n\
+pub(crate) const ENSEMBLE: &str = "[topology.roles]\nzookeeper = 3\n\
                         [config.zookeeper]\nprofile = \"zookeeper-3.9\"\ndb.autocreate = false\n";
-const WRITER: &str = "[[workload]]\nservice = \"zk-write\"\nclients = 1\nrate = \"1/s\"\n";
+pub(crate) const WRITER: &str =
+    "[[workload]]\nservice = \"zk-write\"\nclients = 1\nrate = \"1/s\"\n";
 
 /// The line that the first result of some SARIF points at.
 fn pointed_at(sarif: &str) -> String {

@@ -35,6 +35,7 @@ mod runs;
 mod scenario;
 mod shared_edits;
 mod sites;
+mod stored;
 mod sweeps;
 mod theory;
 mod tidy;

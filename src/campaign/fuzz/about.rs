@@ -4,7 +4,9 @@
 //! Never here: new faults, which would find what else is wrong with a design.
 //! Modelled on: Hypothesis, which tries the neighbours of a stored example.
 
-use super::{Aborted, Branch, FUTURES, Found, Search};
+use std::collections::BTreeSet;
+
+use super::{Aborted, Branch, FUTURES, Fate, Found, Search};
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
 use crate::faults::draw::Drawer;
@@ -12,12 +14,23 @@ use crate::faults::draw::Drawer;
 /// Branches that are carried out together.
 const ROUND: usize = 4;
 
+/// What a known plan does at other moments.
+#[derive(Default)]
+pub struct About {
+    /// The first run that breaks its property.
+    pub found: Option<Found>,
+    /// Runs before it in which a fault struck, and that came to their end without a violation.
+    pub held: u64,
+    /// What the others broke instead.
+    pub others: BTreeSet<&'static str>,
+}
+
 impl Search<'_> {
-    /// The first run in which a known plan, moved, breaks this property.
+    /// Moves a known plan until it breaks this property.
     ///
     /// # Errors
     /// A run that panicked.
-    pub fn about(&self, property: &str, pool: &Pool<'_>) -> Result<Option<Found>, Aborted> {
+    pub fn about(&self, property: &str, pool: &Pool<'_>) -> Result<About, Aborted> {
         let branch = |nth: u64| {
             let mut draws = Drawer::new(self.palette, self.root, nth);
             let futures = (0..FUTURES.min(self.runs - nth * FUTURES)).map(|_| {
@@ -28,17 +41,27 @@ impl Search<'_> {
             Branch { seed, plan: Vec::new(), at: SimDuration::ZERO, futures }
         };
         let (mut run, mut events) = (0, 0);
+        let mut about = About::default();
         let mut all = (0..self.runs.div_ceil(FUTURES)).map(branch).peekable();
         while all.peek().is_some() {
             for tried in self.round(&Vec::from_iter(all.by_ref().take(ROUND)), run, pool)? {
                 (run, events) = (run + 1, events + tried.judged.events);
+                let judged = &tried.judged;
+                let is_struck = judged
+                    .fates_of(&tried.plan)
+                    .any(|(injury, _)| matches!(injury.fate, Fate::Struck { .. }));
+                let is_tried = (is_struck || tried.plan.is_empty()) && !judged.given_up;
+                about.held += u64::from(is_tried && judged.violations.is_empty());
+                let all = judged.violations.iter().map(|one| one.property);
+                about.others.extend(all.filter(|other| *other != property));
                 let mut broken = tried.judged.violations.into_iter();
                 if let Some(violation) = broken.find(|one| one.property == property) {
                     let (seed, plan) = (tried.seed, tried.plan);
-                    return Ok(Some(Found { run, events, seed, plan, violation }));
+                    let found = Some(Found { run, events, seed, plan, violation });
+                    return Ok(About { found, ..about });
                 }
             }
         }
-        Ok(None)
+        Ok(about)
     }
 }

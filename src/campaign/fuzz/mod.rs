@@ -8,7 +8,7 @@
 //! Never here: drawing a fault (`faults::draw`), making a finding small (`shrink`), files.
 //! Modelled on: AFL; Antithesis' and moonpool's branches; FoundationDB's campaigns.
 
-mod about;
+pub mod about;
 mod corpus;
 pub mod leg;
 mod sweep;

@@ -14,8 +14,9 @@ use super::super::common::{SetArgs, read_scenario};
 use super::super::which::{check_plants, planted};
 use super::super::{Failure, caught};
 use crate::campaign::finding::Workbench;
+use crate::campaign::fuzz::about::About;
 use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Aborted, Depth, Found, Search, Searched};
+use crate::campaign::fuzz::{Aborted, Depth, Search, Searched};
 use crate::campaign::pool::{Panicked, Pool};
 use crate::campaign::shrink::Case;
 use crate::engine::time::SimDuration;
@@ -162,8 +163,8 @@ impl Design {
         Ok([&self.calm(&[])?.faults[..], &[looked_after()], plan].concat())
     }
 
-    /// The first of so many runs in which its own faults, at other moments, break that property.
-    pub(super) fn about(&self, finding: &Finding, runs: u64) -> Result<Option<Found>, Failure> {
+    /// So many runs with its own faults at other moments, until one breaks that property.
+    pub(super) fn about(&self, finding: &Finding, runs: u64) -> Result<About, Failure> {
         let (scenario, calm) = (self.read(&[])?, self.calm(&[])?);
         let warm = |seed| {
             Session::warm(calm.clone(), self.registry.clone(), seed).expect("it was run before")
@@ -239,14 +240,22 @@ impl Design {
     ) -> Result<Searched, Failure> {
         let (mut searched, mut known) = (Searched::default(), legs.iter());
         for nth in 0..how.legs() {
-            if let Some(leg) = known.next().filter(|leg| !leg.has_news(&searched)) {
+            let told = known.next();
+            if let Some(leg) = told.filter(|leg| !leg.has_news(&searched)) {
                 searched.add(leg, Vec::new());
             } else {
                 let leg = self.leg(nth, how, pool)?;
                 searched.add(&Leg::of(&leg), leg.found);
                 searched.circling.extend(leg.circling);
             }
-            if pool.stop.load(Ordering::Relaxed) || how.first && !searched.found.is_empty() {
+            let is_stopped = pool.stop.load(Ordering::Relaxed);
+            if !is_stopped && told.is_some_and(|leg| leg.has_news(&searched)) {
+                return Err(Failure::BadInput(format!(
+                    "leg {nth} has a finding in its shard that it does not have here; expected the \
+                     same build of hadr, and processes that are deterministic"
+                )));
+            }
+            if is_stopped || how.first && !searched.found.is_empty() {
                 break;
             }
         }

@@ -24,6 +24,7 @@ use super::common::{Format, OutputArgs, SetArgs, complain, quoted, replay_of};
 use super::deadline::Deadline;
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, lines};
+use crate::campaign::fuzz::about::About;
 use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Circling, Depth, Found, Searched, VERSION};
 use crate::campaign::part::Part;
@@ -336,6 +337,9 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         }
     }
     args.keep_circling(&design, &searched.circling)?;
+    if 0 < searched.given_up && !args.parts.merged.is_empty() && !args.output.style.quiet {
+        complain("runs that were given up lie in given-up/ where each shard was written");
+    }
     if !searched.found.is_empty() {
         let scenario = design.read(&[])?;
         let told = searched.found.iter().zip(&stored).map(|of| told(&design, &scenario, of));
@@ -367,22 +371,23 @@ pub(super) fn repeat(file: &str, finding: &Finding, registry: &Registry) -> Outc
     design_of(file, registry)?.repeat(finding.seed)
 }
 
-/// The command of a run in which the faults of a finding, at other moments, break its property; if
-/// one of so many does.
-pub(super) fn breaks_again(
+/// What the faults of a finding do at so many other moments, and the command of a run in which they
+/// break its property.
+pub(super) fn at_other_moments(
     file: &str,
     finding: &Finding,
     runs: u64,
     registry: &Registry,
-) -> Result<Option<String>, Failure> {
+) -> Result<(About, Option<String>), Failure> {
     let design = design_of(file, registry)?;
-    let Some(Found { seed, plan, .. }) = design.about(finding, runs)? else { return Ok(None) };
-    let faults = format!("fault={}", written::list(&design.whole(&plan)?, &design.words));
+    let about = design.about(finding, runs)?;
+    let Some(Found { seed, plan, .. }) = &about.found else { return Ok((about, None)) };
+    let faults = format!("fault={}", written::list(&design.whole(plan)?, &design.words));
     let mut words = ["hadr", "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
     for set in design.set.sets.into_iter().chain([faults]) {
         words.extend(["--set".to_string(), set]);
     }
-    Ok(Some(quoted(&words)))
+    Ok((about, Some(quoted(&words))))
 }
 
 /// At the role that was struck first: the finding's own file is in no pull request.

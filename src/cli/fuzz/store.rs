@@ -65,8 +65,9 @@ impl Design {
         let faults = self.whole(&case.plan)?;
 
         let (Finding { property, seed, .. }, [claim, run]) = (finding, told);
-        // Another way to break the same property is another file.
-        let way = format!("{seed} {sets:?} {}", written::list(&faults, &self.words));
+        // Another way to break the same property is another file, and so is that of another design.
+        let plan = written::list(&faults, &self.words);
+        let way = format!("{} {:?} {seed} {sets:?} {plan}", self.file, self.plants);
         let way = hash(way.as_bytes()) >> 40;
         let path = self.folder.join(format!("{}-{way:06x}.toml", property.replace('/', "-")));
         let is_smaller = case.sets.iter().any(|set| set.starts_with("topology."));

@@ -94,15 +94,20 @@ impl Spans {
             || self.simulated.last() < self.measured.first()
     }
 
-    /// Of measured values that are far beyond every simulated one; none: there is none.
+    /// Of measured values that are far beyond every simulated one that has an end; none: there
+    /// are no more of them than of simulated ones without.
     fn tail(&self) -> Option<Match> {
-        let Seen::After(most) = *self.simulated.last()? else { return None };
+        let Seen::After(most) = *self.simulated.iter().rfind(|one| **one != Seen::Never)? else {
+            return None;
+        };
         let far = Seen::After(most.times(2).saturating_add(FAR));
         let [measured, simulated] = [&self.measured, &self.simulated].map(|all| Count {
             seen: all.iter().filter(|one| far < **one).count() as u64,
             of: all.len() as u64,
         });
-        (0 < measured.seen).then(|| judge_outcome(measured, simulated).1)
+        let are_more = simulated.seen * measured.of < measured.seen * simulated.of;
+        let verdict = are_more.then(|| judge_outcome(measured, simulated).1);
+        verdict.filter(|verdict| *verdict != Match::Agrees)
     }
 
     fn near(&self) -> bool {
@@ -248,6 +253,16 @@ mod tests {
         assert_eq!(with([1_900, 900_000], 10), Match::Open); // 5 of 105
         assert_eq!(with([1_900, 900_000], 1), Match::Disagrees); // 5 of 1,005
         assert_eq!(with([1_900, 3_000], 1), Match::Agrees);
+    }
+
+    #[test]
+    fn one_run_without_an_end_does_not_excuse_such_drills() {
+        let beside = |endless| {
+            let ended = spans(&[1_100, 1_400, 1_700, 600_000, 900_000], 1_000..2_000);
+            let simulated = [ended.simulated, vec![Seen::Never; endless]].concat();
+            judge_spans(&[&Spans::new(ended.measured, simulated).expect("values")])[0]
+        };
+        assert_eq!([1, 300].map(beside), [Match::Disagrees, Match::Agrees]);
     }
 
     #[test]

@@ -1,0 +1,82 @@
+//! Stored: files of earlier commands do not pass for more than they show.
+//!
+//! Here: findings, runs and shards beside designs that have changed; bounds on what never ended.
+//! Never here: commands that read a design alone (`gates`).
+//! Modelled on: DESIGN 6.
+
+use crate::cli::{Folder, outcome};
+use crate::gates::{ENSEMBLE, WRITER};
+
+const KILL: &str = "[[fault]]\nkind = 'kill'\ntarget = 'zk-majority'\nat = '1s'\n";
+
+#[test]
+fn the_findings_of_two_designs_are_two_files() {
+    let folder = Folder::new();
+    let design =
+        format!("include = '{}/scenarios/fuzz/zookeeper.toml'", env!("CARGO_MANIFEST_DIR"));
+    let out = folder.path("out");
+    let files = ["a.toml", "b.toml"].map(|name| {
+        let (design, to) = (folder.file(name, &design), out.to_string_lossy());
+        outcome(&["fuzz", &design, "--plant", "ZOOKEEPER-1208", "--runs", "16", "--out", &to]);
+        std::fs::read_dir(&out).expect("it was made").count()
+    });
+    assert!(0 < files[0] && files[1] == 2 * files[0], "{files:?}");
+}
+
+#[test]
+fn a_run_whose_scenario_has_changed_is_not_the_same_as_todays() {
+    let folder = Folder::new();
+    let [old, new] = ["1s", "2s"].map(|span| {
+        let file = folder.file("a.toml", &format!("{ENSEMBLE}{WRITER}{KILL}for = '{span}'"));
+        let out = folder.path(span).to_string_lossy().into_owned();
+        outcome(&["run", &file, "--out", &out]);
+        format!("{out}/run.json")
+    });
+    assert_eq!(outcome(&["trace", &new, "--diff", &new]).2, 0);
+    let (_, why, status) = outcome(&["trace", &old, "--diff", &new]);
+    assert!(status == 2 && why.contains("has changed since"), "{why}");
+}
+
+#[test]
+fn bounds_do_not_hold_of_what_never_ended_or_never_began() {
+    let folder = Folder::new();
+    let idle = KILL.replace("at = '1s'", "on = { mark = 'zk/reconfiguring' }");
+    for (fault, why) in [(KILL, "was not measured"), (&idle, "did a fault strike")] {
+        let expect = "[expect]\nseeds = 1\nverdict = 'any'\nphases.detection = '< 1ms'";
+        let text = format!("{ENSEMBLE}{WRITER}{fault}until = 'never'\n{expect}");
+        let (text, told, status) = outcome(&["replay", &folder.file("a.toml", &text)]);
+        assert!(status == 1 && text.contains(why), "{text}{told}");
+    }
+}
+
+#[test]
+fn a_finding_is_not_mended_by_taking_its_clients_away() {
+    let folder = Folder::new();
+    let finding = "[finding]\nproperty = 'service/returns-after-heal'\nseed = 0";
+    let statuses = [WRITER, ""].map(|clients| {
+        let text = format!("{ENSEMBLE}{clients}{KILL}for = '1s'\n{finding}");
+        outcome(&["replay", &folder.file("a.toml", &text)]).2
+    });
+    assert_eq!(statuses, [0, 3]);
+}
+
+#[test]
+fn a_merge_passes_neither_without_a_part_nor_over_a_finding() {
+    let folder = Folder::new();
+    let design = folder.file("a.toml", &format!("{ENSEMBLE}{WRITER}"));
+    let (out, junit) =
+        (folder.path("out").to_string_lossy().into_owned(), folder.file("j.xml", ""));
+    let [one, two] = [1, 2].map(|nth| {
+        let part = format!("{nth}/2");
+        outcome(&["fuzz", &design, "--runs", "32", "--leg", "16", "--shard", &part, "--out", &out]);
+        format!("{out}/shard-{nth}-of-2.jsonl")
+    });
+    let merge = |parts: &[&str]| {
+        let status = outcome(&[&["merge", "--junit", &junit, "--out", &out], parts].concat()).2;
+        (status, folder.read("j.xml").contains("<failure"))
+    };
+    assert_eq!(merge(&[&one, &two]), (0, false));
+    assert_eq!(merge(&[&one]), (2, true));
+    let unlucky = folder.read(&two).replace("\"found\":[]", "\"found\":[\"log/matching\"]");
+    assert_eq!(merge(&[&one, &folder.file("other.jsonl", &unlucky)]), (2, true));
+}
