@@ -166,23 +166,24 @@ pub(super) fn directories(list: &str) -> Vec<&str> {
 fn no_queue(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let reads = design.reads(service.namenodes[0], "dfs.qjournal.queued-edits.limit.mb");
     let bytes = reads.text.parse::<i32>().ok()?.wrapping_mul(1 << 20);
-    if 0 < bytes || service.filer.is_some() || service.journals.len() < 3 {
+    if 0 < bytes || service.filer.is_some() {
         return None;
     }
     let finding = Finding::about(&NO_QUEUE, design.written(&reads)).says(
-        "A JournalNode that is late for a moment gets no edits until the log is rolled. If another \
-         one is lost meanwhile, the active NameNode may end itself.",
+        "A JournalNode that is late for a moment beside a majority gets no edits until the log is \
+         rolled. So soon there is none to spare, and writes depend on each of the others.",
         format!("{} = 10", design.name_of(&reads)),
     );
-    let (late, others) = service.journals.split_first()?;
-    let killed =
-        others[..others.len() / 2].iter().map(|one| fault("kill", &one.name, "15s", "never"));
+    // Any of them may have been dropped before.
+    let turns = service.journals.iter().zip((10..).step_by(10));
     let faults =
-        Vec::from_iter([fault("pause", &late.name, "10s", "2s")].into_iter().chain(killed));
-    let injury = "a JournalNode pauses for 2 s, and then a minority of the others is killed";
-    let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Exit);
+        Vec::from_iter(turns.map(|(one, at)| fault("pause", &one.name, &format!("{at}s"), "3s")));
+    let injury = "one JournalNode after the other pauses for 3 s";
+    let shows = Shows::Silence(SimDuration::from_secs(2));
+    let drill = Drill::new(injury, Load::Writers(service.name), &faults, shows);
     let drill = drill.advice(vec![hadoop(&reads.name, "10")]);
-    Some(Finding { drill: works(design, service).then_some(drill), ..finding })
+    let is_shown = 2 < service.journals.len() && works(design, service);
+    Some(Finding { drill: is_shown.then_some(drill), ..finding })
 }
 
 fn few_directories(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
