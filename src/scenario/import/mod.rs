@@ -45,7 +45,7 @@ use secrets::{repeated, said_openly};
 use stack::Stack;
 use write::{Keys, Writing};
 use xml::read_properties;
-use zoo::{read_lines, read_servers};
+use zoo::{meant, read_lines, read_servers};
 
 /// The longest span of an option, in its own unit.
 const NEVER: u64 = u32::MAX as u64;
@@ -461,17 +461,17 @@ impl Importer<'_> {
             return Ok(false);
         }
         let name = line.key.as_str();
+        if name == "snapshotSizeFactor" && line.value.starts_with('-') {
+            let note = "not modelled: a leader still sends a learner what its log on disk has";
+            self.notes.push((line.place, note.to_string()));
+            return Ok(false);
+        }
         for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper") {
             let Some(found) = find(&keys.rows, name) else { continue };
-            // -1 says what the stock value says.
-            if line.value != "-1" {
-                // A scenario's 0 stands for that -1; upstream's is as good as a millisecond.
-                let is_least = line.value == "0"
-                    && matches!(name, "minSessionTimeout" | "leader.maxTimeToWaitForEpoch");
-                let value = (if is_least { "1" } else { line.value.as_str() }, line.place);
-                if let Some(value) = self.checked(found.key, name, value)? {
-                    keys.add(found.name, value, line.place);
-                }
+            if let Some(value) = meant(line)
+                && let Some(value) = self.checked(found.key, name, (value, line.place))?
+            {
+                keys.add(found.name, value, line.place);
             }
             return Ok(true);
         }

@@ -72,6 +72,29 @@ pub(super) fn read_servers(lines: &[Line]) -> Result<Vec<Server>, Wrong> {
     }
 }
 
+/// A line's value as a scenario says it, which has no -1; none: it says what the stock value says.
+pub(super) fn meant(line: &Line) -> Option<&str> {
+    match (line.key.as_str(), line.value.as_str()) {
+        // A scenario's 0 stands for -1; upstream's is as good as a millisecond.
+        ("minSessionTimeout" | "leader.maxTimeToWaitForEpoch", "0") => Some("1"),
+        ("maxClientCnxns" | "maxBatchSize", "-1") => Some("0"), // no limit
+        ("snapCount", "-1") => Some("2"),                       // `ZooKeeperServer.getSnapCount`
+        (key, "-1") if UNSET_BY_MINUS_ONE.contains(&key) => None,
+        (_, value) => Some(value),
+    }
+}
+
+const UNSET_BY_MINUS_ONE: [&str; 8] = [
+    "commitLogCount",
+    "connectToLearnerMasterLimit",
+    "electionPortBindRetry",
+    "flushDelay",
+    "leader.maxTimeToWaitForEpoch",
+    "maxSessionTimeout",
+    "minSessionTimeout",
+    "quorumCnxnTimeoutMs",
+];
+
 /// The shortest session may not be above the longest; -1 is as good as no line.
 fn no_session(lines: &[Line]) -> Option<Wrong> {
     let line = |key: &str| lines.iter().find(|line| line.key == key && line.value != "-1");

@@ -54,6 +54,8 @@ fn what_no_daemon_starts_with_is_refused() {
         (("a", "b"), "minSessionTimeout=3\nmaxSessionTimeout=2", "no server starts"),
         (("a", "b"), "quorum.auth.learnerRequireSasl=true", "without quorum.auth.enableSasl"),
         (("dfs.namenode.handler.count", "0"), "", "more than 0"),
+        (("dfs.namenode.service.handler.count", "0"), "", "more than 0"),
+        (("a", "b"), "syncLimit=-1", "syncLimit: "),
         (("ipc.maximum.data.length", "500000"), "", "no NameNode starts"),
         (("ha.health-monitor.check-interval.ms", "-1"), "", "not negative, found \"-1\""),
     ] {
@@ -68,6 +70,14 @@ fn ids_and_sessions_that_may_be_right_are_taken() {
         let ids = [("dfs.nameservice.id", "ns"), ("dfs.ha.namenode.id", id)];
         runs(&imported(&ids, &[("zoo.cfg", "minSessionTimeout=90000\nmaxSessionTimeout=-1")]));
     }
+}
+
+#[test]
+fn minus_one_lifts_a_limit_of_zookeeper() {
+    let settings = |zoo| runs(&imported(&[], &[("zoo.cfg", zoo)])).settings;
+    assert_eq!(settings("maxClientCnxns=-1\nflushDelay=-1"), settings("maxClientCnxns=0"));
+    assert_ne!(settings("maxClientCnxns=-1"), settings("flushDelay=-1"));
+    assert_noted(&imported(&[], &[("zoo.cfg", "snapshotSizeFactor=-1")]), "not modelled");
 }
 
 #[test]

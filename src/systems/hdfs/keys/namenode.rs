@@ -399,6 +399,7 @@ key_table! {
     DFS_NAMENODE_SERVICE_HANDLER_COUNT: u64 {
         name: "dfs.namenode.service.handler.count",
         unit: Plain,
+        zero: Refused,
         stock: &[(HADOOP_3_4, 10)],
         sweep: (1, 512),
         mechanism: "hdfs/namenode-rpc",
