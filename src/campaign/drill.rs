@@ -7,6 +7,9 @@
 //! * `outage_s`: the longest time without an acknowledged request around the fault, in seconds;
 //!   `"never"`: none was acknowledged after it.
 //! * `resolution_s`: shorter silences were not recorded and stand as 0; the coarsest line's counts.
+//! * `watched_s`: `"never"` in this line says only that it took longer than this. In a row with
+//!   such a value all counts as `"never"` that is longer than the shortest such watch, and than
+//!   every measured span.
 //! * `clients_s`: the same for each client by itself, a list for each service, in any order. Who is
 //!   quickest in one run is compared with who is quickest in another, and so on up to the slowest.
 //!   Each thread of a workload with a `pace` is a client.
@@ -47,6 +50,8 @@ pub struct Measured {
     pub moments: BTreeMap<String, Seen>,
     /// By name.
     pub outcomes: BTreeMap<String, bool>,
+    /// What was never seen may have come after so long; none: it would not have.
+    pub watched: Option<SimDuration>,
 }
 
 /// All runs of a drill.
@@ -58,7 +63,8 @@ pub struct Drill {
     pub resolution: SimDuration,
 }
 
-const FIELDS: [&str; 6] = ["outage_s", "clients_s", "resolution_s", "moments", "outcomes", "note"];
+const FIELDS: [&str; 7] =
+    ["outage_s", "clients_s", "resolution_s", "watched_s", "moments", "outcomes", "note"];
 /// Before the name of a role.
 pub const EXITED: &str = "exited/";
 
@@ -115,6 +121,7 @@ fn run(line: &Node, words: &Vocabulary, resolution: &mut SimDuration) -> Result<
         match name.as_str() {
             "outage_s" => run.outage = Some(seen(&entry.node)?),
             "resolution_s" => *resolution = seconds(&entry.node)?.max(*resolution),
+            "watched_s" => run.watched = Some(seconds(&entry.node)?),
             "note" => {}
             "clients_s" => {
                 let known = || words.services.iter().map(|word| word.name);
@@ -153,8 +160,15 @@ fn run(line: &Node, words: &Vocabulary, resolution: &mut SimDuration) -> Result<
             _ => return Err(Wrong::unknown(entry.place, "field", name, FIELDS)),
         }
     }
-    if run == Measured::default() {
+    if run == (Measured { watched: run.watched, ..Measured::default() }) {
         let claim = "nothing measured: expected outage_s, clients_s, moments or outcomes";
+        return Err(Wrong::at(line.place, claim));
+    }
+    let spans = run.clients.values().flatten().chain(run.moments.values()).chain(&run.outage);
+    let longest = spans.filter(|span| **span != Seen::Never).max();
+    let is_short = |watched| watched <= *resolution || Some(&Seen::After(watched)) < longest;
+    if run.watched.is_some_and(is_short) {
+        let claim = "watched_s: expected no less than any span of its line, and above resolution_s";
         return Err(Wrong::at(line.place, claim));
     }
     Ok(run)
@@ -280,6 +294,8 @@ mod tests {
                 "{\"outcomes\": {\"lost\": \"0\"}}",
                 "d.jsonl:1:23: expected true or false, found \"0\"",
             ),
+            ("{\"watched_s\": 1}", "d.jsonl:1:1: nothing measured"),
+            ("{\"watched_s\": 1, \"outage_s\": 2}", "d.jsonl:1:1: watched_s: expected no less"),
             ("{\"note\": 1}", "d.jsonl:1:1: nothing measured"),
         ];
         for (text, start) in cases {

@@ -12,7 +12,7 @@
 use std::collections::BTreeSet;
 
 use super::compare::Comparison;
-use super::drill::{Drill, EXITED, nth, recorded};
+use super::drill::{Drill, EXITED, Measured, nth, recorded};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::measure::agreement::{judge_outcome, judge_spans};
 use crate::runner::record::{Record, ServiceMeasure, ServiceRecord};
@@ -47,6 +47,8 @@ pub struct SpanRow {
     pub name: String,
     /// Both samples.
     pub spans: Spans,
+    /// In both, what is longer stands as "never".
+    pub watched: Option<SimDuration>,
     /// What they say.
     pub verdict: Match,
 }
@@ -140,49 +142,59 @@ pub fn verdict(table: &[Experiment]) -> Match {
 }
 
 fn spans(drill: &Drill, scenario: &Scenario, records: &[Record]) -> Vec<SpanRow> {
-    let row = |name: &str, measured: Vec<Seen>, simulated: Vec<Seen>| {
-        let spans = Spans::new(measured, simulated)?;
-        Some(SpanRow { name: name.to_string(), spans, verdict: Match::Open })
-    };
-    let outages = drill.runs.iter().filter_map(|run| run.outage).collect();
     let silences =
         records.iter().map(|record| recorded(silence(scenario, record), drill.resolution));
     let names: BTreeSet<&String> = drill.runs.iter().flat_map(|run| run.moments.keys()).collect();
     let mut moments: Vec<SpanRow> = names
         .into_iter()
         .filter_map(|name| {
-            let measured = drill.runs.iter().filter_map(|run| run.moments.get(name).copied());
             let of = |record| moment(record, onset(scenario, record), name);
             let simulated = records.iter().map(of);
-            row(name, measured.collect(), simulated.collect())
+            row(name, drill, &|run| run.moments.get(name).copied(), simulated.collect())
         })
         .collect();
     moments.sort_by_key(|row| row.spans.simulated_at()[2]);
-    let clients = clients(drill, records).filter_map(|(name, [real, here])| row(&name, real, here));
-    let all = row(OUTAGE, outages, silences.collect()).into_iter().chain(clients);
-    all.chain(moments).collect()
+    let outage = row(OUTAGE, drill, &|run| run.outage, silences.collect());
+    outage.into_iter().chain(clients(drill, records)).chain(moments).collect()
+}
+
+/// Where a measured span outlasted its watch, both samples are censored there.
+fn row(
+    name: &str,
+    drill: &Drill,
+    of: &dyn Fn(&Measured) -> Option<Seen>,
+    mut simulated: Vec<Seen>,
+) -> Option<SpanRow> {
+    let mut measured: Vec<Seen> = drill.runs.iter().filter_map(of).collect();
+    let open = drill.runs.iter().filter(|run| of(run) == Some(Seen::Never));
+    let name = name.to_string();
+    // A short watch of one run does not wipe out what was seen in another.
+    let seen = measured.iter().copied().filter(|span| *span != Seen::Never).max();
+    let watched = open.filter_map(|run| run.watched).min().map(|watched| match seen {
+        Some(Seen::After(seen)) => seen.max(watched),
+        Some(Seen::Never) | None => watched,
+    });
+    if let Some(watched) = watched {
+        let all = measured.iter_mut().chain(&mut simulated);
+        all.filter(|span| Seen::After(watched) < **span).for_each(|span| *span = Seen::Never);
+    }
+    Some(SpanRow { name, spans: Spans::new(measured, simulated)?, watched, verdict: Match::Open })
 }
 
 /// The quickest client of every run, measured and simulated, then the next ones.
-fn clients<'a>(
-    drill: &'a Drill,
-    records: &'a [Record],
-) -> impl Iterator<Item = (String, [Vec<Seen>; 2])> {
+fn clients<'a>(drill: &'a Drill, records: &'a [Record]) -> impl Iterator<Item = SpanRow> {
     let first = drill.runs.iter().map(|run| &run.clients).find(|clients| !clients.is_empty());
     let places = first.into_iter().flatten().flat_map(|(service, silences)| {
         (0..silences.len()).map(move |place| (service, place, silences.len()))
     });
-    places.map(move |(service, place, of)| {
-        let real = drill.runs.iter().filter_map(|run| run.clients.get(service)?.get(place));
+    places.filter_map(move |(service, place, of)| {
+        let real = |run: &Measured| run.clients.get(service)?.get(place).copied();
         let here = records.iter().filter_map(|record| {
             let service = record.services.iter().find(|found| found.name == *service)?;
             let silence = service.measure.silences.get(place)?;
             Some(recorded(of_client(&service.measure, *silence), drill.resolution))
         });
-        (
-            format!("{service}, client {} of {of}", place + 1),
-            [real.copied().collect(), here.collect()],
-        )
+        row(&format!("{service}, client {} of {of}", place + 1), drill, &real, here.collect())
     })
 }
 
@@ -275,6 +287,23 @@ fn moved(record: &Record, onset: Option<SimTime>) -> bool {
 mod tests {
     use super::*;
     use crate::runner::sample;
+
+    #[test]
+    fn who_stopped_watching_refutes_only_what_ends_sooner() {
+        let s = SimDuration::from_secs;
+        let verdict = |watched: Option<u64>| {
+            let run =
+                |outage, watched| Measured { outage: Some(outage), watched, ..Measured::default() };
+            // The watch of a run that was seen to its end cuts nothing.
+            let two = [run(Seen::After(s(2)), Some(s(3))), run(Seen::Never, watched.map(s))];
+            let drill = Drill { runs: vec![two; 5].concat(), ..Drill::default() };
+            let simulated = [2, 100].map(|span| Seen::After(s(span))).repeat(500);
+            let row = row(OUTAGE, &drill, &|run| run.outage, simulated).expect("both have runs");
+            judge_spans(&[&row.spans])[0]
+        };
+        assert_eq!(verdict(Some(60)), Match::Agrees);
+        assert_eq!([Some(120), None].map(verdict), [Match::Disagrees; 2]);
+    }
 
     #[test]
     fn a_moment_counts_from_the_first_fault() {

@@ -34,7 +34,8 @@ use crate::systems::Registry;
 /// line), `outcomes` are `recovered`, `moved`, `lost` and `exited/ROLE`; every field may be left
 /// out. `clients_s` is the outage of each client by itself: {"zk-write": [0.7, 1.9]}; each
 /// thread of a workload with a `pace` is one. Instead of seconds may stand "never". `resolution_s`
-/// says that shorter silences were not recorded.
+/// says that shorter silences were not recorded, `watched_s` that "never" in its line means no more
+/// than "longer than this" (outcomes are those at the scenario's horizon all the same).
 ///
 /// Spans are held against the simulated distribution by the Kolmogorov-Smirnov test (5 % over the
 /// whole table, Holm's rule), outcomes by Fisher's exact test (1 %). An outcome that was measured

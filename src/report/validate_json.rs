@@ -41,6 +41,7 @@ fn span(row: &SpanRow) -> Value {
         "name": row.name,
         "measured": measured,
         "simulated": simulated,
+        "watched_s": row.watched.map(Seen::After).map(seen),
         "distance": ratio(row.spans.distance.distance),
         "p": ratio(row.spans.distance.p),
         "verdict": word(row.verdict),

@@ -116,7 +116,14 @@ fn span_cells(row: &SpanRow) -> Cells {
     let [least, low, median, high, most] = row.spans.simulated_at().map(seen);
     let simulated = format!("{median}, {low} to {high} ({least} to {most})");
     let p = probability(row.spans.distance.p);
-    [row.name.clone(), measured, simulated, p, word(row.verdict).to_string()]
+    let cut = row.watched.map(|span| format!(", watched for {} s", span.as_millis() / 1_000));
+    [
+        row.name.clone() + &cut.unwrap_or_default(),
+        measured,
+        simulated,
+        p,
+        word(row.verdict).to_string(),
+    ]
 }
 
 fn outcome_cells(row: &OutcomeRow) -> Cells {
