@@ -8,6 +8,7 @@ pub mod campaign;
 pub mod check;
 pub mod cli;
 pub mod clients;
+pub mod collections;
 pub mod engine;
 pub mod faults;
 pub mod history;

@@ -7,13 +7,13 @@
 //! that is idle; here its client drops it at the next call, whether the server lived to do so or
 //! not.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::marker::PhantomData;
 
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Interface, Port, Slot, Tag, Timer, Turn};
-use crate::engine::small_map::SmallMap;
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// `kRpcNegotiationTimeoutMs`: until then a connection is there, or it failed.
@@ -143,8 +143,8 @@ impl<S: Service> Link<S> {
 pub struct Calls<S: Service> {
     /// The first of [`Calls::TIMER_KINDS`] tag kinds that belong to it.
     base_kind: u32,
-    links: BTreeMap<ProcessId, Link<S>>,
-    open: SmallMap<u32, (ProcessId, Timer)>,
+    links: OrdMap<ProcessId, Link<S>>,
+    open: OrdMap<u32, (ProcessId, Timer)>,
     last: u32,
     ended: VecDeque<(u32, Ended<S::Response>)>,
 }
@@ -155,7 +155,7 @@ impl<S: Service> Calls<S> {
 
     /// None yet.
     pub fn new(base_kind: u32) -> Calls<S> {
-        let (links, open, ended) = (BTreeMap::new(), SmallMap::new(), VecDeque::new());
+        let (links, open, ended) = (OrdMap::new(), OrdMap::new(), VecDeque::new());
         Calls { base_kind, links, open, last: 0, ended }
     }
 
@@ -196,7 +196,7 @@ impl<S: Service> Calls<S> {
     /// Closes the connections on which nothing is awaited any more: their names are looked up anew.
     pub fn leave_idle(&mut self, ctx: &mut Ctx<'_>) {
         let is_idle = |server: &ProcessId| self.open.iter().all(|(_, (to, _))| to != server);
-        for (_, link) in self.links.extract_if(.., |server, _| is_idle(server)) {
+        for (_, link) in self.links.extract(|server, _| is_idle(server)) {
             ctx.cancel(link.limit.unwrap_or(Timer::NONE));
             ctx.abort(link.conn);
         }

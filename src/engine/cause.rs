@@ -4,13 +4,12 @@
 //! Never here: what a phase of a protocol is called (marks say so, systems register them).
 //! Modelled on: critical-path analysis of program activity graphs (Yang and Miller 1988).
 
-use std::collections::BTreeMap;
-
 use super::id::{EventId, HostId, InterfaceId, ProcessId, ResourceId};
 use super::log::Log;
 use super::net::Between;
 use super::process::{Mark, Tag, Turn};
 use super::time::{SimDuration, SimTime};
+use crate::collections::OrdMap;
 
 /// What an event was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -248,7 +247,7 @@ impl Causes {
         let mut at = end;
         let mut gate = EventId(0);
         let mut questions: Vec<EventId> = Vec::new(); // of answers passed, the innermost last
-        let mut heard_last: BTreeMap<ProcessId, ProcessId> = BTreeMap::new();
+        let mut heard_last: OrdMap<ProcessId, ProcessId> = OrdMap::new();
         while let Some(cause) = self.get(at) {
             if cause.at <= onset {
                 break;
@@ -313,7 +312,7 @@ impl Causes {
 
     /// The marks of the events on a path, and those of its processes while it was elsewhere.
     fn passed(&self, stretches: &[Stretch]) -> Vec<Passed> {
-        let mut visits: BTreeMap<ProcessId, (EventId, EventId)> = BTreeMap::new();
+        let mut visits: OrdMap<ProcessId, (EventId, EventId)> = OrdMap::new();
         for stretch in stretches {
             let visit = visits.entry(stretch.process).or_insert((stretch.event, stretch.event));
             visit.1 = stretch.event;

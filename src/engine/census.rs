@@ -4,10 +4,9 @@
 //! Never here: what a kind means.
 //! Modelled on: the per-method counters of Hadoop's RPC metrics.
 
-use std::collections::BTreeMap;
-
 use super::id::{InterfaceId, ProcessId};
 use super::process::Conn;
+use crate::collections::OrdMap;
 
 /// Sender, receiver, interface and kind.
 type Key = (ProcessId, ProcessId, InterfaceId, &'static str);
@@ -15,7 +14,7 @@ type Key = (ProcessId, ProcessId, InterfaceId, &'static str);
 /// Messages and bytes counted by the sender's end of a connection and what they were.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Census {
-    counts: BTreeMap<(Conn, Key), (u64, u64)>,
+    counts: OrdMap<(Conn, Key), (u64, u64)>,
 }
 
 /// One row of a census.
@@ -74,7 +73,7 @@ impl Census {
     }
 
     pub(super) fn rows(&self, name: impl Fn(InterfaceId) -> &'static str) -> Vec<CensusRow> {
-        let mut sums: BTreeMap<Key, (u64, u64)> = BTreeMap::new();
+        let mut sums: OrdMap<Key, (u64, u64)> = OrdMap::new();
         for ((_, key), (count, bytes)) in &self.counts {
             let sum = sums.entry(*key).or_default();
             *sum = (sum.0 + count, sum.1 + bytes);

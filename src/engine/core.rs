@@ -5,7 +5,7 @@
 //! own).
 //! Modelled on: -
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::cause::{Cause, Causes, What};
 use super::census::Census;
@@ -36,6 +36,7 @@ use super::time::{SimDuration, SimTime};
 use super::trace::Letter;
 use super::trigger::{MarkHit, Passed, Triggers};
 use super::volume::Volume;
+use crate::collections::OrdMap;
 
 /// What became of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -191,19 +192,19 @@ pub(super) struct Core {
     pub(super) racks: Vec<(String, SiteId)>,
     /// Name and region.
     pub(super) sites: Vec<(String, String)>,
-    pub(super) domains: BTreeMap<String, Vec<HostId>>,
+    pub(super) domains: OrdMap<String, Vec<HostId>>,
     pub(super) net: Net,
     pub(super) conns: Vec<Connection>,
     pub(super) conns_free: Vec<u32>,
-    pub(super) conn_numbers: BTreeMap<(ProcessId, ProcessId), u64>,
+    pub(super) conn_numbers: OrdMap<(ProcessId, ProcessId), u64>,
     /// Who has each virtual address, and the connections made to one.
-    pub(super) holders: BTreeMap<ProcessId, Holder>,
+    pub(super) holders: OrdMap<ProcessId, Holder>,
     pub(super) through: Vec<Through>,
     pub(super) names: Names,
     pub(super) ipvs: Ipvs,
     pub(super) stalled: Vec<u32>,
     /// Whom a host knows to be silent.
-    pub(super) neighbours: BTreeMap<(HostId, HostId), Neighbour>,
+    pub(super) neighbours: OrdMap<(HostId, HostId), Neighbour>,
     pub(super) slabs: Slabs,
     pub(super) held: Held,
     /// What was free and is granted when the step ends that asked for it.
@@ -216,7 +217,7 @@ pub(super) struct Core {
     pub(super) pinging: Pinging,
     /// Everything is carried out.
     pub(super) sleepless: bool,
-    pub(super) gates: BTreeMap<(ProcessId, Gate), EventId>,
+    pub(super) gates: OrdMap<(ProcessId, Gate), EventId>,
     pub(super) causes: Causes,
     pub(super) digest: Digest,
     pub(super) history_digest: Digest,
@@ -251,17 +252,17 @@ impl Core {
             has_drift: false,
             racks: Vec::new(),
             sites: Vec::new(),
-            domains: BTreeMap::new(),
+            domains: OrdMap::new(),
             net: Net::new(classes),
             conns: Vec::new(),
             conns_free: Vec::new(),
-            conn_numbers: BTreeMap::new(),
-            holders: BTreeMap::new(),
+            conn_numbers: OrdMap::new(),
+            holders: OrdMap::new(),
             through: Vec::new(),
             names: Names::default(),
             ipvs: Ipvs::default(),
             stalled: Vec::new(),
-            neighbours: BTreeMap::new(),
+            neighbours: OrdMap::new(),
             slabs: Slabs::default(),
             held: Held::default(),
             granted: VecDeque::new(),
@@ -272,7 +273,7 @@ impl Core {
             rounds: Rounds::default(),
             pinging: Pinging::default(),
             sleepless: false,
-            gates: BTreeMap::new(),
+            gates: OrdMap::new(),
             causes: Causes::default(),
             digest: Digest(seed),
             history_digest: Digest(seed),

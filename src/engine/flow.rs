@@ -4,14 +4,13 @@
 //! Never here: what is transferred.
 //! Modelled on: flow-level models of SimGrid (max-min fairness).
 
-use std::collections::BTreeMap;
-
 use super::core::Core;
 use super::event::Event;
 use super::event_list::Handle;
 use super::id::{EventId, FlowId, HostId, ProcessId};
 use super::time::{SimDuration, SimTime};
 use super::wire::{Crossing, UNLIMITED_BYTES_S, WHOLE, Wire};
+use crate::collections::OrdMap;
 
 /// What a flow tells the process that started it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +44,7 @@ struct Flow {
 #[derive(Clone, Default)]
 pub(super) struct Flows {
     running: Vec<Flow>,
-    loads: BTreeMap<Wire, Load>,
+    loads: OrdMap<Wire, Load>,
     last: u32,
     updated: SimTime,
     due: Option<Handle>,
@@ -201,15 +200,15 @@ impl Core {
 }
 
 /// Progressive filling: raise all rates together; who meets its cap or a full wire stays.
-fn fill(flows: &mut [Flow]) -> BTreeMap<Wire, Load> {
+fn fill(flows: &mut [Flow]) -> OrdMap<Wire, Load> {
     flows.iter_mut().for_each(|flow| flow.rate = 0);
     let mut open: Vec<&mut Flow> = flows.iter_mut().filter(|flow| !flow.stalled).collect();
-    let mut loads: BTreeMap<Wire, Load> = BTreeMap::new();
+    let mut loads: OrdMap<Wire, Load> = OrdMap::new();
     for (wire, cost) in open.iter().flat_map(|flow| &flow.crossings) {
         loads.entry(*wire).or_default().rising += cost;
     }
     // How much faster all that are open may become before this one has to stay.
-    let room = |flow: &Flow, loads: &BTreeMap<Wire, Load>| {
+    let room = |flow: &Flow, loads: &OrdMap<Wire, Load>| {
         let left = flow.crossings.iter().map(|(wire, _)| {
             let Load { used, rising, .. } = loads[wire];
             u64::try_from(WHOLE.saturating_sub(used) / rising).unwrap_or(u64::MAX)
@@ -321,7 +320,7 @@ mod tests {
     #[test]
     fn the_end_of_a_flow_is_caused_by_its_own_beginning() {
         let world = carry(&[(0, 2, 1_000_000_000), (3, 1, 1_000_000)]);
-        let all: BTreeMap<_, _> = world.causes().collect();
+        let all: OrdMap<_, _> = world.causes().collect();
         let ends = all.values().filter(|one| one.what == crate::engine::cause::What::Flow);
         let own = ends.map(|end| [end.cause, end.gate].map(|by| all[&by].process == end.process));
         assert_eq!(own.collect::<Vec<_>>(), [[true; 2]; 2]);

@@ -5,14 +5,13 @@
 //! Modelled on: a middlebox that holds a segment back, or has forgotten a connection and resets it.
 //! TCP loses no message alone: what was sent is not heard, and both ends hear of the reset.
 
-use std::collections::BTreeSet;
-
 use super::id::{InterfaceId, ProcessId};
 use super::net::Between;
 use super::process::{Conn, Slot, Turn};
 use super::slab::Slabs;
 use super::time::{SimDuration, SimTime};
 use super::trigger::MarkHit;
+use crate::collections::OrdSet;
 
 /// In place of a kind: whatever is said.
 pub const ANY_MESSAGE: &str = "any";
@@ -60,7 +59,7 @@ struct Armed {
     what: Interception,
     seen: u32,
     /// Questions whose answers are meant: at which end of a connection, and their numbers.
-    asked: BTreeSet<(Conn, u32)>,
+    asked: OrdSet<(Conn, u32)>,
     /// Where the n-th was caught.
     burst: Option<Way>,
 }
@@ -81,7 +80,7 @@ impl Interceptions {
     }
 
     pub(super) fn arm(&mut self, number: u32, what: Interception) {
-        self.armed.push(Armed { number, what, seen: 0, asked: BTreeSet::new(), burst: None });
+        self.armed.push(Armed { number, what, seen: 0, asked: OrdSet::new(), burst: None });
     }
 
     pub(super) fn end(&mut self, number: u32) {

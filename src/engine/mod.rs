@@ -35,7 +35,6 @@ pub mod process;
 mod resource;
 mod rest;
 mod slab;
-pub mod small_map;
 mod stacks;
 mod tcp;
 pub mod time;

@@ -4,14 +4,13 @@
 //! Never here: connections (that is `tcp`), processes.
 //! Modelled on: ns-3's point-to-point links; Linux netfilter drops.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::dice::Ratio;
 use super::distributions::Latency;
 use super::id::{HostId, RackId, SiteId};
 use super::impair::Impaired;
 use super::time::{SimDuration, SimTime};
 use super::wire::SharedFree;
+use crate::collections::{OrdMap, OrdSet};
 
 /// How packets travel between two hosts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,8 +71,8 @@ pub struct CutId(pub u32);
 /// What goes from some to others, and perhaps back.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Between<T> {
-    from: BTreeSet<T>,
-    to: BTreeSet<T>,
+    from: OrdSet<T>,
+    to: OrdSet<T>,
     both: bool,
 }
 
@@ -133,8 +132,8 @@ pub(super) struct HostNet {
 pub(super) struct Net {
     pub(super) hosts: Vec<HostNet>,
     links: Vec<LinkOptions>,
-    between_sites: BTreeMap<(SiteId, SiteId), u16>,
-    overrides: BTreeMap<(HostId, HostId), u16>,
+    between_sites: OrdMap<(SiteId, SiteId), u16>,
+    overrides: OrdMap<(HostId, HostId), u16>,
     cuts: Vec<(CutId, Between<HostId>)>,
     pub(super) impaired: Vec<Impaired>,
     cut_next: u32,
@@ -158,8 +157,8 @@ impl Net {
         Net {
             hosts: Vec::new(),
             links: vec![classes.loopback, classes.rack, classes.site, classes.far],
-            between_sites: BTreeMap::new(),
-            overrides: BTreeMap::new(),
+            between_sites: OrdMap::new(),
+            overrides: OrdMap::new(),
             cuts: Vec::new(),
             impaired: Vec::new(),
             cut_next: 0,

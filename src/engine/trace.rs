@@ -4,8 +4,6 @@
 //! Never here: names, filters, drawings; anything that a digest or a process could notice.
 //! Modelled on: happened-before (Lamport 1978), as trace viewers draw it.
 
-use std::collections::BTreeMap;
-
 use super::cause::{Cause, What};
 use super::core::Core;
 use super::id::{EventId, InterfaceId, ProcessId};
@@ -14,6 +12,7 @@ use super::log::Log;
 use super::process::{Mark, Slot};
 use super::time::SimTime;
 use super::world::World;
+use crate::collections::OrdMap;
 
 /// A message that was sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,7 +77,7 @@ impl World {
         let mut letters: Vec<Letter> =
             self.core.letters.iter().flat_map(Log::iter).copied().collect();
         // A place is taken from sending to arrival: the last to take it is the one that is read.
-        let mut at_rest: BTreeMap<(InterfaceId, u32), usize> = BTreeMap::new();
+        let mut at_rest: OrdMap<(InterfaceId, u32), usize> = OrdMap::new();
         let mut next = 0;
         for (event, cause) in self.causes() {
             let before = |letter: &&Letter| letter.event < event && letter.sent <= cause.at;

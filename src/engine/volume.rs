@@ -9,8 +9,8 @@ use std::cmp::Ordering;
 
 use super::dice::{Words, below};
 use super::log::Log;
-use super::small_map::SmallMap;
 use super::time::{SimDuration, SimTime};
+use crate::collections::OrdMap;
 
 /// How long a change stays in memory alone if nobody syncs it: Linux writes back what has been
 /// dirty for 30 s (`dirty_expire_centisecs`), and looks every 5 s (`dirty_writeback_centisecs`).
@@ -202,7 +202,7 @@ pub(super) struct Clock {
 #[derive(Clone, Default)]
 pub(super) struct Volume {
     pub(super) clock: Clock,
-    files: SmallMap<FileName, File>,
+    files: OrdMap<FileName, File>,
     inode_last: u64,
     /// Which file was appended to last.
     appended: u64,
@@ -224,7 +224,7 @@ impl Volume {
     pub(super) fn append<R: Record>(&mut self, name: FileName, record: R) {
         let inodes = &mut self.inode_last;
         let new = || File::new(next(inodes), Box::new(Log::<R>::new()));
-        let file = self.files.get_or_insert_with(name, new);
+        let file = self.files.entry(name).or_insert_with(new);
         self.appended = file.inode;
         if self.full || file.untold {
             (file.short, file.untold) = (true, true);

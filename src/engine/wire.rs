@@ -4,13 +4,12 @@
 //! Never here: rates of bulk transfers (`flow`), latency, loss.
 //! Modelled on: SimGrid's link sharing; switches that never block within a site.
 
-use std::collections::BTreeMap;
-
 use super::core::Core;
 use super::id::{HostId, SiteId};
 use super::impair::Impairment;
 use super::net::{CutId, FAR, LOOPBACK, Net, RACK, SITE};
 use super::time::{SimDuration, SimTime};
+use crate::collections::OrdMap;
 
 /// Where a link has no limit: 10 Gbit/s.
 pub(super) const UNLIMITED_BYTES_S: u64 = 1_250_000_000;
@@ -31,7 +30,7 @@ pub(super) enum Wire {
 }
 
 /// When each shared link is free for the next message; an interface keeps its own.
-pub(super) type SharedFree = BTreeMap<Wire, SimTime>;
+pub(super) type SharedFree = OrdMap<Wire, SimTime>;
 
 /// A wire that a transfer crosses, and the share of it that one byte a second takes.
 pub(super) type Crossing = (Wire, u128);

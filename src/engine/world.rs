@@ -4,8 +4,6 @@
 //! Never here: what goes wrong (`control`), the next event (`dispatch`), a loop over runs.
 //! Modelled on: -
 
-use std::collections::BTreeSet;
-
 use super::cause::CriticalPath;
 use super::census::CensusRow;
 use super::core::{Broken, Core, HostState, ProcessState, Turn};
@@ -22,6 +20,7 @@ use super::process::{Process, Tag};
 use super::time::{SimDuration, SimTime};
 use super::trigger::{MarkHit, Passed};
 use super::volume::Volume;
+use crate::collections::OrdSet;
 
 pub use super::host::{Contention, HostOptions, Pace};
 
@@ -52,7 +51,7 @@ pub struct World {
     pub(super) processes: Vec<Option<Box<dyn Process>>>,
     pub(super) blueprints: Vec<Option<Box<dyn Process>>>,
     /// Hashes of their names: no two draw the same.
-    entities: BTreeSet<u64>,
+    entities: OrdSet<u64>,
 }
 
 pub(super) fn id(index: usize) -> u32 {
@@ -63,7 +62,7 @@ impl World {
     /// An empty world: the root of every draw and the links by distance.
     pub fn new(seed: u64, classes: LinkClasses) -> World {
         let (processes, blueprints) = (Vec::new(), Vec::new());
-        World { core: Core::new(seed, classes), processes, blueprints, entities: BTreeSet::new() }
+        World { core: Core::new(seed, classes), processes, blueprints, entities: OrdSet::new() }
     }
 
     /// Adds a data centre that is a region of its own.

@@ -4,8 +4,7 @@
 //! Never here: whether the change was wanted.
 //! Modelled on: the line "Failover to" of Hadoop's ZKFailoverController.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
@@ -27,7 +26,7 @@ pub struct Failover {
 /// The last holder of every role.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
-    holders: BTreeMap<(ResourceName, Role), ProcessId>,
+    holders: OrdMap<(ResourceName, Role), ProcessId>,
     found: Vec<Failover>,
 }
 

@@ -4,8 +4,7 @@
 //! Never here: requests after the first fault.
 //! Modelled on: HdrHistogram, with 128 buckets to an octave.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::time::SimDuration;
 
 const BITS: u32 = 7;
@@ -13,7 +12,7 @@ const BITS: u32 = 7;
 /// Counts per bucket; only buckets in use take room.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Latencies {
-    counts: BTreeMap<u32, u64>,
+    counts: OrdMap<u32, u64>,
     total: u64,
 }
 

@@ -13,9 +13,7 @@
 //! Never here: a replication flow's schedule or lag.
 //! Modelled on: Jepsen's set checker.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use crate::engine::small_map::SmallMap;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::history::{OpId, Outcome, SharedLog};
 
@@ -95,11 +93,11 @@ impl Stretch {
 /// The writes of one service.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
-    pending: SmallMap<OpId, u64>,
+    pending: OrdMap<OpId, u64>,
     acknowledged: SharedLog<Write>,
     audit_began: Option<SimTime>,
-    present: BTreeMap<OpId, bool>,
-    halves: BTreeSet<OpId>,
+    present: OrdMap<OpId, bool>,
+    halves: OrdSet<OpId>,
 }
 
 impl Tracker {

@@ -17,8 +17,7 @@ pub mod split_brain;
 mod staleness;
 pub mod survival;
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
@@ -68,9 +67,9 @@ pub struct Measures {
     since: SimTime,
     disturbed: Option<SimTime>,
     /// Requests that are open before anything is measured.
-    early: BTreeMap<OpId, (ServiceName, ProcessId, SimTime)>,
+    early: OrdMap<OpId, (ServiceName, ProcessId, SimTime)>,
     /// Of open requests that are not the first thread's.
-    threads: BTreeMap<OpId, u32>,
+    threads: OrdMap<OpId, u32>,
     services: Vec<outage::Tracker>,
     losses: Vec<loss::Tracker>,
     silences: Vec<silence::Tracker>,
@@ -145,8 +144,8 @@ impl Measures {
             stability: setup.stability,
             since: setup.since,
             disturbed: None,
-            early: BTreeMap::new(),
-            threads: BTreeMap::new(),
+            early: OrdMap::new(),
+            threads: OrdMap::new(),
             services: (0..services).map(|_| outage::Tracker::new(setup)).collect(),
             losses: (0..services).map(|_| loss::Tracker::default()).collect(),
             silences: (0..services).map(|_| silence::Tracker::default()).collect(),

@@ -31,13 +31,11 @@
 mod halts;
 mod union;
 
-use std::collections::BTreeSet;
-
 use super::latency::Latencies;
 use super::{ServiceMeasure, Setup, loss};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
-use crate::engine::small_map::SmallMap;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::history::{OpId, Outcome};
 
@@ -153,10 +151,10 @@ pub(super) struct Tracker {
     up_since: Option<SimTime>,
     fastest: Option<SimDuration>,
     unsettled: Vec<Slow>,
-    pending: SmallMap<OpId, Pending>,
-    without_good: BTreeSet<(SimTime, OpId)>,
+    pending: OrdMap<OpId, Pending>,
+    without_good: OrdSet<(SimTime, OpId)>,
     /// Open requests during which their client was stopped.
-    interrupted: SmallMap<OpId, ProcessId>,
+    interrupted: OrdMap<OpId, ProcessId>,
     joined: Vec<Span>,
     /// Bad intervals, without the gaps between them.
     bare: union::Union,
@@ -171,7 +169,7 @@ pub(super) struct Tracker {
     ack_last: Option<SimTime>,
     ack_gap_max: SimDuration,
     /// Each living client that has had an answer: when it last asked, if that went well.
-    last_good: SmallMap<ProcessId, Option<SimTime>>,
+    last_good: OrdMap<ProcessId, Option<SimTime>>,
     counts: Counts,
 }
 
@@ -196,9 +194,9 @@ impl Tracker {
             horizon: None,
             calm: Latencies::default(),
             unsettled: Vec::new(),
-            pending: SmallMap::new(),
-            without_good: BTreeSet::new(),
-            interrupted: SmallMap::new(),
+            pending: OrdMap::new(),
+            without_good: OrdSet::new(),
+            interrupted: OrdMap::new(),
             joined: Vec::new(),
             bare: union::Union::default(),
             bad_last: None,
@@ -211,7 +209,7 @@ impl Tracker {
             served_last: None,
             ack_last: None,
             ack_gap_max: SimDuration::ZERO,
-            last_good: SmallMap::new(),
+            last_good: OrdMap::new(),
             counts: Counts::default(),
         }
     }
@@ -383,7 +381,7 @@ impl Tracker {
                 outages.iter().any(|one| one.onset < *at && (*at <= one.to || self.onset_fixed))
             };
             let onsets = outages.iter().map(|outage| outage.onset);
-            let onsets: BTreeSet<_> =
+            let onsets: OrdSet<_> =
                 onsets.chain(self.struck.iter().copied().filter(later)).collect();
             onsets.into_iter().collect()
         };

@@ -8,8 +8,7 @@
 //! Never here: why; what all clients together went through (`outage`).
 //! Modelled on: the calibration's gaps of single sessions.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{SimDuration, SimTime};
 
@@ -33,7 +32,7 @@ impl Client {
 /// One service's clients.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
-    clients: BTreeMap<Caller, Client>,
+    clients: OrdMap<Caller, Client>,
     struck: bool,
     stopped: bool,
 }

@@ -17,8 +17,7 @@
 //! Never here: how a claim is won.
 //! Modelled on: DESIGN section 1.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
@@ -88,9 +87,9 @@ struct Claim {
 pub(super) struct Tracker {
     claims: Vec<Claim>,
     dual_since: Option<SimTime>,
-    undecided: BTreeMap<Position, (EventId, u64)>,
+    undecided: OrdMap<Position, (EventId, u64)>,
     /// Places that have two writes.
-    collided: BTreeSet<Position>,
+    collided: OrdSet<Position>,
     found: SplitBrain,
 }
 

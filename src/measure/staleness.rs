@@ -8,9 +8,9 @@
 //! Never here: whether a service may answer like that (`service/linearizable`, `session/monotone`).
 //! Modelled on: t-visibility of Probabilistically Bounded Staleness (Bailis, VLDB 2012).
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
-use crate::engine::small_map::SmallMap;
+use crate::collections::OrdMap;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::history::{Action, ContentHash, ObjectName, OpId, ServiceName};
 
@@ -38,15 +38,15 @@ struct Open {
 pub(super) struct Tracker {
     /// Reads before are not measured.
     since: SimTime,
-    open: SmallMap<OpId, Open>,
+    open: OrdMap<OpId, Open>,
     /// In the order in which they ended.
-    writes: BTreeMap<ObjectName, VecDeque<Write>>,
-    worst: BTreeMap<ServiceName, SimDuration>,
+    writes: OrdMap<ObjectName, VecDeque<Write>>,
+    worst: OrdMap<ServiceName, SimDuration>,
 }
 
 impl Tracker {
     pub(super) const fn new(since: SimTime) -> Tracker {
-        Tracker { since, open: SmallMap::new(), writes: BTreeMap::new(), worst: BTreeMap::new() }
+        Tracker { since, open: OrdMap::new(), writes: OrdMap::new(), worst: OrdMap::new() }
     }
 
     pub(super) fn touched(

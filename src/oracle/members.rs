@@ -4,8 +4,7 @@
 //! Never here: a property; controllers, which take part in nothing.
 //! Modelled on: the views of a group membership service.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
@@ -21,7 +20,7 @@ pub(super) const HEARD: &[u16] =
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Member {
-    roles: BTreeSet<Role>,
+    roles: OrdSet<Role>,
     pub(super) dead: bool,
     /// Since when it lives and holds no role.
     pub(super) out: Option<(SimTime, EventId)>,
@@ -32,7 +31,7 @@ pub(super) struct Member {
 pub(super) struct Members {
     /// When all faults had healed.
     pub(super) healed: Option<SimTime>,
-    pub(super) of: BTreeMap<ResourceName, BTreeMap<ProcessId, Member>>,
+    pub(super) of: OrdMap<ResourceName, OrdMap<ProcessId, Member>>,
 }
 
 impl Member {

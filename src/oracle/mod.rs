@@ -21,9 +21,9 @@ pub mod sometimes;
 pub mod state;
 pub mod verdict;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
@@ -110,7 +110,7 @@ const TOLD_MAX: usize = 8;
 #[derive(Clone, Debug, Default)]
 pub struct Findings {
     names: Names,
-    told: BTreeMap<&'static str, usize>,
+    told: OrdMap<&'static str, usize>,
     violations: Vec<Violation>,
     gaps: Vec<Gap>,
 }

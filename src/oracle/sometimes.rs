@@ -4,8 +4,7 @@
 //! Never here: a verdict on one run: nothing of this has to happen in each.
 //! Modelled on: Antithesis's `sometimes` assertions; FoundationDB's test macros.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::ProcessId;
 use crate::history::{Fact, NoteName, Outcome, Position, ResourceName, Role};
 
@@ -46,7 +45,7 @@ const fn goal(fact: &Fact) -> Option<usize> {
 pub(crate) struct Sometimes {
     pub(crate) reached: Reached,
     /// The last entry that each copy has stored.
-    stored: BTreeMap<(ProcessId, ResourceName), Position>,
+    stored: OrdMap<(ProcessId, ResourceName), Position>,
 }
 
 impl Sometimes {
@@ -69,8 +68,8 @@ impl Sometimes {
 /// What one run has reached, or several.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reached {
-    goals: BTreeSet<&'static str>,
-    notes: BTreeSet<NoteName>,
+    goals: OrdSet<&'static str>,
+    notes: OrdSet<NoteName>,
 }
 
 impl Reached {

@@ -4,8 +4,7 @@
 //! Never here: what a state is made of; replicas that have not come as far.
 //! Modelled on: state machine replication (Schneider 1990); ZooKeeper's digest of its tree.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
@@ -48,7 +47,7 @@ impl Seen {
 /// States by resource and position.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Converges {
-    seen: BTreeMap<ResourceName, BTreeMap<Position, Seen>>,
+    seen: OrdMap<ResourceName, OrdMap<Position, Seen>>,
 }
 
 impl Checker for Converges {

@@ -182,8 +182,16 @@ pub(super) fn assemble(
 /// The first command that this design does not take, and why. That the design cannot be built is
 /// for `Session::open` to say.
 pub fn check_commands(scenario: &Scenario, registry: &Registry) -> Result<(), String> {
-    let commands = scenario.faults.iter().filter_map(|fault| {
-        let Kind::Admin { command, arguments } = &fault.kind else { return None };
+    check_commands_among(scenario.faults.iter().map(|fault| &fault.kind), scenario, registry)
+}
+
+pub(super) fn check_commands_among<'a>(
+    kinds: impl IntoIterator<Item = &'a Kind>,
+    scenario: &Scenario,
+    registry: &Registry,
+) -> Result<(), String> {
+    let commands = kinds.into_iter().filter_map(|kind| {
+        let Kind::Admin { command, arguments } = kind else { return None };
         Some((registry.commands().find(|spec| spec.name == command)?, arguments))
     });
     let mut commands = commands.peekable();

@@ -8,9 +8,9 @@
 //! Never here: what a search does with them; a system's word.
 //! Modelled on: AFL's edges; Remix's and Legolas' abstract states.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::digest::{Digest, name_hash};
 use crate::engine::id::ProcessId;
 use crate::engine::process::Mark;
@@ -92,7 +92,7 @@ pub struct Sighting {
 pub struct Behaviour {
     /// By process.
     roles: Arc<[u64]>,
-    marks: Arc<BTreeMap<Mark, MarkSpec>>,
+    marks: Arc<OrdMap<Mark, MarkSpec>>,
     /// The last step of each process.
     last: Vec<u64>,
     /// The last step of its own before it last died: what it does afterwards, it does with the disk
@@ -100,10 +100,10 @@ pub struct Behaviour {
     scars: Vec<u64>,
     /// How many hold each role.
     holders: [u8; Role::ALL.len()],
-    logs: BTreeMap<ResourceName, Log>,
+    logs: OrdMap<ResourceName, Log>,
     /// By process: the last entry that it stored.
     stored: Vec<Option<(ResourceName, Position)>>,
-    dead: BTreeSet<ProcessId>,
+    dead: OrdSet<ProcessId>,
     seen: Box<[u64]>,
     first: Vec<Sighting>,
     after: Option<&'static str>,
@@ -111,9 +111,9 @@ pub struct Behaviour {
     leaderless: Option<ResourceName>,
     hits: Vec<Hit>,
     /// How often each mark was passed, and the phase that it ends.
-    passages: BTreeMap<Mark, (u32, Option<&'static str>)>,
+    passages: OrdMap<Mark, (u32, Option<&'static str>)>,
     /// Steps that are no marks.
-    taken: BTreeSet<u64>,
+    taken: OrdSet<u64>,
     /// Those that are not taken all the time.
     steps: Vec<Step>,
     strikes: Vec<Strike>,
@@ -133,18 +133,18 @@ impl Behaviour {
             last: vec![0; roles.len()],
             scars: vec![0; roles.len()],
             stored: vec![None; roles.len()],
-            dead: BTreeSet::new(),
+            dead: OrdSet::new(),
             roles: roles.into(),
             marks: Arc::new(registry.marks().map(|spec| (spec.mark(), *spec)).collect()),
             holders: [0; Role::ALL.len()],
-            logs: BTreeMap::new(),
+            logs: OrdMap::new(),
             seen: vec![0; FEATURES / 64].into(),
             first: Vec::new(),
             after: None,
             leaderless: None,
             hits: Vec::new(),
-            passages: BTreeMap::new(),
-            taken: BTreeSet::new(),
+            passages: OrdMap::new(),
+            taken: OrdSet::new(),
             steps: Vec::new(),
             strikes: Vec::new(),
         }

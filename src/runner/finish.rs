@@ -4,8 +4,6 @@
 //! Never here: a measure's definition.
 //! Modelled on: DESIGN 7, `hadr.run/1`.
 
-use std::collections::BTreeMap;
-
 use super::objectives::Asked;
 use super::paths::Paths;
 use super::record::{
@@ -14,6 +12,7 @@ use super::record::{
 };
 use super::session::Session;
 use super::trace::Trace;
+use crate::collections::OrdMap;
 use crate::engine::core::Life;
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
@@ -73,7 +72,7 @@ impl Session {
     }
 
     /// The phases of each service's worst outage, and what is not known of them.
-    fn cut_paths(&self, measured: &Measured) -> BTreeMap<String, (Vec<Phase>, Vec<Gap>)> {
+    fn cut_paths(&self, measured: &Measured) -> OrdMap<String, (Vec<Phase>, Vec<Gap>)> {
         let paths = Paths { world: &self.world, registry: &self.registry };
         let services = self.names.services.iter().zip(&measured.services);
         let cut = services.map(|(name, measure)| {

@@ -4,9 +4,8 @@
 //! Never here: what a step means.
 //! Modelled on: the first matching line of a daemon's log.
 
-use std::collections::BTreeMap;
-
 use super::record::MomentRecord;
+use crate::collections::OrdMap;
 use crate::engine::time::SimTime;
 use crate::history::NoteName;
 use crate::systems::Registry;
@@ -19,7 +18,7 @@ pub const NTH_MAX: usize = 8;
 pub(super) struct Moments {
     /// `None`: no fault struck yet.
     active_at_onset: Option<Vec<String>>,
-    first: BTreeMap<NoteName, Vec<SimTime>>,
+    first: OrdMap<NoteName, Vec<SimTime>>,
 }
 
 impl Moments {

@@ -5,9 +5,9 @@
 //! Modelled on: DESIGN 3.6.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use super::record::Phase;
+use crate::collections::OrdMap;
 use crate::engine::cause::{CriticalPath, Stretch, Unkept, What};
 use crate::engine::id::EventId;
 use crate::engine::time::SimDuration;
@@ -100,7 +100,7 @@ impl Paths<'_> {
             }
         }
         let phases = named.chunk_by(|one, next| one.0 == next.0).map(|phase| {
-            let mut parts: BTreeMap<String, SimDuration> = BTreeMap::new();
+            let mut parts: OrdMap<String, SimDuration> = OrdMap::new();
             for (_, label, span) in phase {
                 *parts.entry(label.clone()).or_default() += *span;
             }

@@ -6,11 +6,12 @@
 
 use std::sync::Arc;
 
+use super::assemble::check_commands_among;
 use super::behaviour::Behaviour;
 use super::session::{Session, Watch};
 use super::targets::Targets;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::{Fate, Fault, Group, Injury};
+use crate::faults::{Fate, Fault, Group, Injury, Kind};
 use crate::oracle::sometimes::Reached;
 use crate::oracle::{Gap, Violation};
 use crate::scenario::Scenario;
@@ -139,6 +140,11 @@ impl Session {
             return self.registry.selectors().find(|spec| spec.name == name).map(|spec| spec.of);
         }
         if let Group::Role(role) = group { Some(role) } else { None }
+    }
+
+    /// Whether a file of this design may have it: it is no command that the design refuses.
+    pub fn takes(&self, kind: &Kind) -> bool {
+        check_commands_among([kind], self.scenario(), &self.registry).is_ok()
     }
 
     /// Whether every process and host is there that a fault calls by its name.

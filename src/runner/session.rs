@@ -4,7 +4,6 @@
 //! Never here: files, output, a loop over seeds.
 //! Modelled on: madsim's runtime; DESIGN 2, `runner::Session`.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::assemble::{Assembled, assemble};
@@ -15,6 +14,7 @@ use super::lineage::Lineage;
 use super::moments::Moments;
 use super::record::Weight;
 use super::story::Story;
+use crate::collections::OrdMap;
 use crate::engine::core::{Life, Turn};
 use crate::engine::id::{EventId, HostId, ProcessId};
 use crate::engine::note::Stamped;
@@ -127,7 +127,7 @@ impl Session {
             })
             .collect();
         let mut groups = vec![0; processes.len()];
-        let mut numbers = BTreeMap::new();
+        let mut numbers = OrdMap::new();
         for placed in population.all() {
             let next = numbers.len();
             groups[placed.process.index()] = *numbers.entry(&placed.group).or_insert(next);

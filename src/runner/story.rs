@@ -4,11 +4,11 @@
 //! Never here: colours, widths (that is `report`).
 //! Modelled on: a tired operator's incident log.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::record::{TimelineLine, Weight};
 use super::words::Words;
+use crate::collections::OrdMap;
 use crate::engine::core::Life;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
@@ -24,7 +24,7 @@ const LINES_MAX: usize = 20_000;
 #[derive(Clone)]
 pub(super) struct Story {
     told: bool,
-    specs: Arc<BTreeMap<NoteName, NoteSpec>>,
+    specs: Arc<OrdMap<NoteName, NoteSpec>>,
     lines: Vec<TimelineLine>,
 }
 

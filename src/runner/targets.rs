@@ -4,12 +4,9 @@
 //! Never here: what is done to them.
 //! Modelled on: DESIGN 3.6: a role is a selector over claims in history.
 
-use std::collections::BTreeSet;
-
-use std::collections::BTreeMap;
-
 use super::claims::Claims;
 use super::injuries::Who;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::dice::{Address, Purpose, below, entity, weather};
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::world::World;
@@ -135,7 +132,7 @@ impl<'a> Targets<'a> {
             Group::RegionOf(site) => world.hosts_around(site),
             Group::Servers => {
                 let daemons = self.population.all().iter().filter(|one| one.load.is_none());
-                Vec::from_iter(BTreeSet::from_iter(daemons.map(|one| one.host)))
+                Vec::from_iter(OrdSet::from_iter(daemons.map(|one| one.host)))
             }
             Group::Everything => world.hosts(),
         }
@@ -197,7 +194,7 @@ impl<'a> Targets<'a> {
 
     /// So many of each group, which is a quorum of its own; addressed by the fault's name.
     fn draw(&self, of: &[ProcessId], count: fn(usize) -> usize, fault: &str) -> Vec<ProcessId> {
-        let mut quorums: BTreeMap<Option<&str>, Vec<ProcessId>> = BTreeMap::new();
+        let mut quorums: OrdMap<Option<&str>, Vec<ProcessId>> = OrdMap::new();
         for placed in self.population.all().iter().filter(|placed| of.contains(&placed.process)) {
             quorums.entry(placed.group.as_deref()).or_default().push(placed.process);
         }

@@ -5,11 +5,11 @@
 //! Never here: which runs there are.
 //! Modelled on: DESIGN 3.5; warm starts of gem5 and SimPoint.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::record::Record;
 use super::session::{Session, Watch};
+use crate::collections::OrdMap;
 use crate::engine::time::SimTime;
 use crate::faults::Fault;
 use crate::scenario::Scenario;
@@ -75,7 +75,7 @@ pub struct WarmUps<'a> {
     /// By scenario: its design, if another scenario has the same.
     designs: Vec<Option<usize>>,
     shared: Vec<Arc<Scenario>>,
-    kept: Mutex<BTreeMap<(u64, usize), Session>>,
+    kept: Mutex<OrdMap<(u64, usize), Session>>,
 }
 
 impl<'a> WarmUps<'a> {

@@ -4,8 +4,7 @@
 //! Never here: which facts are worth telling (`story`).
 //! Modelled on: a daemon's log.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::world::World;
 use crate::history::{Action, Fact, NoteName, Outcome, ResourceName, ServiceName};
@@ -18,7 +17,7 @@ const TERM_TOLD_MAX: u64 = 0xffff_ffff;
 pub(super) struct Words<'a> {
     pub(super) world: &'a World,
     pub(super) names: &'a Names,
-    pub(super) notes: &'a BTreeMap<NoteName, NoteSpec>,
+    pub(super) notes: &'a OrdMap<NoteName, NoteSpec>,
 }
 
 impl Words<'_> {

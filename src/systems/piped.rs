@@ -13,7 +13,6 @@
 //! Never here: what a message means (its interface's serde format).
 //! Modelled on: the Language Server Protocol; Maelstrom's nodes, which speak JSON lines.
 
-use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Write};
 use std::marker::PhantomData;
 use std::process::{Child, ChildStdin, Command, Stdio};
@@ -23,6 +22,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
@@ -37,9 +37,9 @@ pub struct Surroundings {
     /// Told once, with `started`: names of peers, values of keys.
     pub about: Value,
     /// Whom it may call.
-    pub peers: BTreeMap<String, ProcessId>,
+    pub peers: OrdMap<String, ProcessId>,
     /// What it may claim a role of.
-    pub resources: BTreeMap<String, ResourceName>,
+    pub resources: OrdMap<String, ResourceName>,
 }
 
 /// The daemon. All of its connections speak one interface.
@@ -48,7 +48,7 @@ pub struct Piped<I> {
     /// All that this life was told.
     told: SharedLog<String>,
     program: Option<Program>,
-    conns: BTreeMap<String, Conn>,
+    conns: OrdMap<String, Conn>,
     accepted: u64,
     timers: Vec<(String, Timer)>,
     speaks: PhantomData<fn() -> I>,
@@ -163,7 +163,7 @@ where
             surroundings,
             told: SharedLog::default(),
             program: None,
-            conns: BTreeMap::new(),
+            conns: OrdMap::new(),
             accepted: 0,
             timers: Vec::new(),
             speaks: PhantomData,

@@ -4,8 +4,7 @@
 //! Never here: a match on a system's or a role's name.
 //! Modelled on: DESIGN, Registry.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::config::{Key, Profile};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Mark, Process};
@@ -393,7 +392,7 @@ impl Registry {
     }
 
     /// The marks that end a phase, with its name.
-    pub fn phase_ends(&self) -> BTreeMap<Mark, &'static str> {
+    pub fn phase_ends(&self) -> OrdMap<Mark, &'static str> {
         self.marks().filter_map(|spec| Some((spec.mark(), spec.ends_phase?))).collect()
     }
 

@@ -6,11 +6,10 @@
 //! Left out: back-pressure of a full call queue (callers wait in the queue instead of the socket);
 //! call-queue priorities, which stock configurations do not have.
 
-use std::collections::BTreeMap;
-
 use super::waiting::Waiting;
 use super::wire::{Attempt, CallId, ClientId, RemoteException, Rpc, RpcInterface};
 use crate::clients::hadoop_ipc_keys as keys;
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -55,7 +54,7 @@ pub struct IpcServer<P: RpcInterface> {
     port: Port,
     handlers: Resource,
     granted_tag: u32,
-    connections: BTreeMap<Conn, ProcessId>,
+    connections: OrdMap<Conn, ProcessId>,
     data_length_max: Option<u64>,
     queue: Waiting<Incoming<P>>,
 }
@@ -74,7 +73,7 @@ impl<P: RpcInterface> IpcServer<P> {
             port,
             handlers,
             granted_tag,
-            connections: BTreeMap::new(),
+            connections: OrdMap::new(),
             data_length_max: None,
             queue: Waiting::default(),
         }

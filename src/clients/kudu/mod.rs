@@ -10,10 +10,11 @@
 mod locations;
 pub mod wire;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::krpc::{Calls, Ended};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{Purpose, below};
 use crate::engine::distributions::uniform;
@@ -97,14 +98,14 @@ pub struct KuduClient {
     masters: Calls<MasterService>,
     leader: Option<ProcessId>,
     /// Who is being asked whether it leads.
-    asked: BTreeMap<u32, ProcessId>,
+    asked: OrdMap<u32, ProcessId>,
     searches: u64,
     /// When the masters' names were last looked up.
     resolved: Monotonic,
-    tablets: BTreeMap<Tablet, Locations>,
+    tablets: OrdMap<Tablet, Locations>,
     /// Until when they are believed; none: no master has told of any yet.
     expiry: Option<Monotonic>,
-    doing: BTreeMap<u64, Doing>,
+    doing: OrdMap<u64, Doing>,
     done: VecDeque<(u64, Done)>,
 }
 
@@ -119,12 +120,12 @@ impl KuduClient {
             masters: Calls::new(options.base_kind + MASTERS),
             options: Arc::new(options),
             leader: None,
-            asked: BTreeMap::new(),
+            asked: OrdMap::new(),
             searches: 0,
             resolved: Monotonic::default(),
-            tablets: BTreeMap::new(),
+            tablets: OrdMap::new(),
             expiry: None,
-            doing: BTreeMap::new(),
+            doing: OrdMap::new(),
             done: VecDeque::new(),
         }
     }

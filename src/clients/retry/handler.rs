@@ -4,7 +4,7 @@
 //! Never here: the decision itself (`failover`), the choice of a server (`proxies`, `observer`).
 //! Modelled on: Hadoop `io/retry/RetryInvocationHandler.java`, `RequestHedgingProxyProvider`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::failover::{
     CallCounters, FailoverOnNetworkException, Failure, MethodClass, RetryAction,
@@ -16,10 +16,10 @@ use crate::clients::hadoop_ipc::{
     Attempt, CallId, CallOutcome, CallPolicy, Completion, ConnectionKey, LinearRetry,
     RemoteException, RpcInterface, ServerAddress,
 };
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Tag};
-use crate::engine::small_map::SmallMap;
 
 const BACK_OFF: Purpose = Purpose::named("retry/back-off");
 
@@ -93,10 +93,10 @@ struct Invocation<P: RpcInterface> {
 pub struct RetryInvocationHandler<P: RpcInterface> {
     ipc: IpcClient<P>,
     back_off_tag: u32,
-    proxies: BTreeMap<ProxyId, Proxy>,
+    proxies: OrdMap<ProxyId, Proxy>,
     /// Whether one of them ever had `observers`.
     observes: bool,
-    calls: SmallMap<CallId, Invocation<P>>,
+    calls: OrdMap<CallId, Invocation<P>>,
     finished: VecDeque<Finished<P::Response>>,
 }
 
@@ -106,9 +106,9 @@ impl<P: Observed> RetryInvocationHandler<P> {
         RetryInvocationHandler {
             ipc: IpcClient::new(tag_base),
             back_off_tag: tag_base + client::TAG_KINDS,
-            proxies: BTreeMap::new(),
+            proxies: OrdMap::new(),
             observes: false,
-            calls: SmallMap::new(),
+            calls: OrdMap::new(),
             finished: VecDeque::new(),
         }
     }

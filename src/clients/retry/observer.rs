@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 use crate::clients::hadoop_ipc::{
     CallId, CallOutcome, LocalFailure, RemoteException, RpcInterface,
 };
-use crate::engine::small_map::SmallMap;
+use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// What the provider knows of `ClientProtocol`.
@@ -91,7 +91,7 @@ pub struct ObserverRead {
     /// `lastObserverProbeTime`.
     none_found: Option<Monotonic>,
     /// Those that have not gone on to the active server.
-    reads: SmallMap<CallId, Read>,
+    reads: OrdMap<CallId, Read>,
     /// Who is `synchronized`, and who waits to be.
     holder: Option<CallId>,
     waiting: VecDeque<CallId>,
@@ -108,7 +108,7 @@ impl ObserverRead {
             synced: None,
             current: None,
             none_found: None,
-            reads: SmallMap::new(),
+            reads: OrdMap::new(),
             holder: None,
             waiting: VecDeque::new(),
         }

@@ -89,7 +89,7 @@ mod tests {
     fn every_order_is_drawn() {
         let servers: Vec<_> = (1..4).map(|id| (ProcessId(id), Port(1))).collect();
         let words = [u64::MAX, u64::MAX / 2, 0];
-        let mut orders = std::collections::BTreeSet::new();
+        let mut orders = crate::collections::OrdSet::new();
         for second in words {
             for third in words {
                 let word = |place| if place == 1 { second } else { third };

@@ -5,16 +5,15 @@
 //! Modelled on: ZooKeeper 3.8.4 `ZooKeeper.ZKWatchManager`, `WatchRegistration`.
 //! Left out: several watchers on one path (one application per handle), persistent watches.
 
-use std::collections::BTreeSet;
-
 use super::wire::{WatchKind, ZkError, ZkRequest, ZkResult, ZnodePath};
+use crate::collections::OrdSet;
 
 /// The watches of one handle.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Interests {
-    data: BTreeSet<ZnodePath>,
-    exist: BTreeSet<ZnodePath>,
-    child: BTreeSet<ZnodePath>,
+    data: OrdSet<ZnodePath>,
+    exist: OrdSet<ZnodePath>,
+    child: OrdSet<ZnodePath>,
 }
 
 impl Interests {
@@ -56,7 +55,7 @@ impl Interests {
     /// What a new connection must be told; nothing if nothing is watched.
     pub(super) fn rearm(&self, relative_zxid: u64) -> Option<ZkRequest> {
         let any = [&self.data, &self.exist, &self.child].into_iter().any(|set| !set.is_empty());
-        let paths = |set: &BTreeSet<ZnodePath>| set.iter().cloned().collect();
+        let paths = |set: &OrdSet<ZnodePath>| set.iter().cloned().collect();
         any.then(|| ZkRequest::SetWatches {
             relative_zxid,
             data: paths(&self.data),

@@ -5,9 +5,9 @@
 //! Modelled on: -
 
 use super::*;
+use crate::collections::OrdMap;
 use crate::engine::dice::{Noise, below};
 use crate::engine::time::SimDuration;
-use std::collections::BTreeMap;
 
 #[test]
 fn a_crowd_scheduled_before_an_event_that_was_already_looked_at_leaves_before_it() {
@@ -62,7 +62,7 @@ fn a_bucket_of_any_size_leaves_in_order() {
 fn a_million_operations_as_a_sorted_tree_does_them() {
     let noise = Noise::keyed(11, 13);
     let mut list = EventList::new();
-    let mut twin: BTreeMap<(u64, u64), (u64, Handle)> = BTreeMap::new();
+    let mut twin: OrdMap<(u64, u64), (u64, Handle)> = OrdMap::new();
     let mut now = 0;
     for n in 0..200_000_u64 {
         let [a, b] = noise.at(n).0;

@@ -6,9 +6,8 @@
 //! routing: what a client sends passes the director, what it hears comes from the server itself.
 //! Left out: the time that passing takes; a client's bare acknowledgements, which pass as well.
 
-use std::collections::BTreeMap;
-
 use super::{Connection, Core};
+use crate::collections::OrdMap;
 use crate::engine::event::{Kind, Segment};
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::process::{ConnEvent, Port, Slot};
@@ -89,8 +88,8 @@ enum Fate {
 #[derive(Clone, Debug, Default)]
 pub(in crate::engine) struct Ipvs {
     /// With the place behind the server that got the last connection.
-    virtual_servers: BTreeMap<ProcessId, (VirtualServer, usize)>,
-    led: BTreeMap<usize, Led>,
+    virtual_servers: OrdMap<ProcessId, (VirtualServer, usize)>,
+    led: OrdMap<usize, Led>,
     requests: Vec<Request>,
 }
 

@@ -4,9 +4,8 @@
 //! Never here: who changes a record; connections that are open, which stay where they are.
 //! Modelled on: RFC 1035, 3.2.1 (TTL). A JVM's own cache is part of what the caller gives.
 
-use std::collections::BTreeMap;
-
 use super::Core;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{Purpose, Ratio, weather_word};
 use crate::engine::id::{EventId, HostId, ProcessId};
@@ -44,8 +43,8 @@ struct Record {
 /// All names.
 #[derive(Clone, Debug, Default)]
 pub(in crate::engine) struct Names {
-    records: BTreeMap<ProcessId, Record>,
-    copies: BTreeMap<(HostId, ProcessId), (Record, SimTime)>,
+    records: OrdMap<ProcessId, Record>,
+    copies: OrdMap<(HostId, ProcessId), (Record, SimTime)>,
     /// Connects that a record has led, by slot: its generation, and what made it so.
     led: Vec<(u32, EventId)>,
 }

@@ -4,9 +4,8 @@
 //! Never here: copies on disks, which may hold what nobody ever reads (`committed_survives`).
 //! Modelled on: ZAB, total order; state machine safety of Raft (Ongaro 2014, 3.6.3).
 
-use std::collections::BTreeMap;
-
 use super::positions::{Forgotten, Positions};
+use crate::collections::OrdMap;
 use crate::engine::id::EventId;
 use crate::engine::note::Stamped;
 use crate::history::{ContentHash, Fact, ResourceName, kind};
@@ -22,7 +21,7 @@ pub const PROPERTY: Property = Property {
 /// Contents by resource.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AppliedSurvives {
-    shown: BTreeMap<ResourceName, Positions<(ContentHash, EventId)>>,
+    shown: OrdMap<ResourceName, Positions<(ContentHash, EventId)>>,
 }
 
 impl Checker for AppliedSurvives {

@@ -9,9 +9,8 @@
 //! Never here: how many copies make an entry safe.
 //! Modelled on: Raft, leader completeness (Ongaro 2014, 3.6); ZAB, agreement.
 
-use std::collections::BTreeMap;
-
 use super::positions::{Forgotten, Positions};
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{ContentHash, Fact, Position, ResourceName, Role, Term, kind};
@@ -44,7 +43,7 @@ struct Resource {
 /// Acknowledged contents by resource.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CommittedSurvives {
-    resources: BTreeMap<ResourceName, Resource>,
+    resources: OrdMap<ResourceName, Resource>,
 }
 
 impl Checker for CommittedSurvives {

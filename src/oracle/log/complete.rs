@@ -8,9 +8,8 @@
 //! Never here: what an entry says; a replica whose state came whole, until it applies the next.
 //! Modelled on: ZAB, primary integrity; Raft, leader completeness (Ongaro 2014, 3.6).
 
-use std::collections::BTreeMap;
-
 use super::positions::{Forgotten, Positions};
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, Position, ResourceName, Role, Term, kind};
@@ -47,7 +46,7 @@ struct Reached {
 struct Resource {
     acked: Positions<EventId>,
     last: Option<(Position, EventId)>,
-    replicas: BTreeMap<ProcessId, Reached>,
+    replicas: OrdMap<ProcessId, Reached>,
     /// That of the newest term.
     leader: Option<Leader>,
 }
@@ -55,7 +54,7 @@ struct Resource {
 /// Replicas by resource.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Complete {
-    resources: BTreeMap<ResourceName, Resource>,
+    resources: OrdMap<ResourceName, Resource>,
 }
 
 impl Checker for Complete {

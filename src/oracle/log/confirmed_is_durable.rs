@@ -4,8 +4,7 @@
 //! Never here: whether enough copies confirmed.
 //! Modelled on: ZAB, acceptance (an ACK follows the log's fsync); QJM's `journal()`.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, Position, ResourceName, Term, kind};
@@ -21,7 +20,7 @@ pub const PROPERTY: Property = Property {
 /// The last entry stored, by copy.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ConfirmedIsDurable {
-    stored: BTreeMap<(ResourceName, ProcessId), (Term, Position, EventId)>,
+    stored: OrdMap<(ResourceName, ProcessId), (Term, Position, EventId)>,
 }
 
 impl Checker for ConfirmedIsDurable {

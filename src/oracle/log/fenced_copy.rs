@@ -4,8 +4,7 @@
 //! Never here: what an entry says.
 //! Modelled on: epoch fencing of the quorum journal, HDFS-3077.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, ResourceName, Term, kind};
@@ -21,7 +20,7 @@ pub const PROPERTY: Property = Property {
 /// Bounded by the copies.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FencedCopy {
-    newest: BTreeMap<(ResourceName, ProcessId), (Term, EventId)>,
+    newest: OrdMap<(ResourceName, ProcessId), (Term, EventId)>,
 }
 
 impl Checker for FencedCopy {

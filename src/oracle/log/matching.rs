@@ -4,9 +4,8 @@
 //! Never here: whether an entry is committed; entries without a term.
 //! Modelled on: Raft, log matching (Ongaro 2014, 3.5); ZAB, total order.
 
-use std::collections::BTreeMap;
-
 use super::positions::{Forgotten, Positions};
+use crate::collections::OrdMap;
 use crate::engine::id::EventId;
 use crate::engine::note::Stamped;
 use crate::history::{ContentHash, Fact, ResourceName, Term, kind};
@@ -23,12 +22,12 @@ pub const PROPERTY: Property = Property {
 const TERMS_MAX: usize = 64;
 
 /// One log's contents.
-type Contents = BTreeMap<Term, Positions<(ContentHash, EventId)>>;
+type Contents = OrdMap<Term, Positions<(ContentHash, EventId)>>;
 
 /// Contents by resource and term.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LogMatching {
-    seen: BTreeMap<ResourceName, Contents>,
+    seen: OrdMap<ResourceName, Contents>,
 }
 
 impl Checker for LogMatching {

@@ -4,8 +4,7 @@
 //! Never here: who else holds the term.
 //! Modelled on: ZAB's accepted epoch, QJM's last writer epoch, Raft's current term.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, ResourceName, Role, Term, kind};
@@ -21,7 +20,7 @@ pub const PROPERTY: Property = Property {
 /// Bounded by the processes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct MonotoneTerms {
-    newest: BTreeMap<(ResourceName, ProcessId), (Term, EventId)>,
+    newest: OrdMap<(ResourceName, ProcessId), (Term, EventId)>,
 }
 
 impl Checker for MonotoneTerms {

@@ -4,8 +4,7 @@
 //! Never here: whether an older writer still writes (that is `log/fenced-copy`).
 //! Modelled on: Raft, election safety (Ongaro 2014, 3.4); QJM's unique epochs.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, ResourceName, Term, kind};
@@ -24,7 +23,7 @@ const TERMS_MAX: usize = 1_024;
 /// Who began which term.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OneWriter {
-    writers: BTreeMap<ResourceName, BTreeMap<Term, (ProcessId, EventId)>>,
+    writers: OrdMap<ResourceName, OrdMap<Term, (ProcessId, EventId)>>,
 }
 
 impl Checker for OneWriter {

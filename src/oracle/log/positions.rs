@@ -4,9 +4,9 @@
 //! Never here: what an entry means.
 //! Modelled on: paged arrays.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::collections::OrdMap;
 use crate::history::Position;
 
 const CHUNK: usize = 256;
@@ -15,13 +15,13 @@ const CHUNKS_MAX: usize = 2_048;
 
 #[derive(Clone, Debug)]
 pub(super) struct Positions<T> {
-    chunks: BTreeMap<u64, Arc<[Option<T>; CHUNK]>>,
+    chunks: OrdMap<u64, Arc<[Option<T>; CHUNK]>>,
     forgotten_below: u64,
 }
 
 impl<T> Default for Positions<T> {
     fn default() -> Positions<T> {
-        Positions { chunks: BTreeMap::new(), forgotten_below: 0 }
+        Positions { chunks: OrdMap::new(), forgotten_below: 0 }
     }
 }
 
@@ -32,10 +32,7 @@ impl<T: Copy> Positions<T> {
         if chunk < self.forgotten_below {
             return Err(Forgotten);
         }
-        let entries = match self.chunks.last_entry() {
-            Some(last) if *last.key() == chunk => last.into_mut(), // nearly always
-            Some(_) | None => self.chunks.entry(chunk).or_insert_with(|| Arc::new([None; CHUNK])),
-        };
+        let entries = self.chunks.entry(chunk).or_insert_with(|| Arc::new([None; CHUNK]));
         if let Some(there) = entries[place] {
             return Ok(there);
         }

@@ -4,8 +4,7 @@
 //! Never here: who won the term (`one_writer`).
 //! Modelled on: ZAB's `acceptedEpoch`; QJM's last promised epoch; a vote of Raft.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, ResourceName, Term, kind};
@@ -21,7 +20,7 @@ pub const PROPERTY: Property = Property {
 /// Bounded by the copies.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Promises {
-    last: BTreeMap<(ProcessId, ResourceName), (Term, EventId)>,
+    last: OrdMap<(ProcessId, ResourceName), (Term, EventId)>,
 }
 
 impl Checker for Promises {

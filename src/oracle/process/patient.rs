@@ -4,8 +4,7 @@
 //! Never here: whether any came; how soon the silent are given up.
 //! Modelled on: leases after a server's recovery (Gray and Cheriton 1989); HDFS-2812, IMPALA-13159.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::{Monotonic, SimDuration};
@@ -21,7 +20,7 @@ pub const PROPERTY: Property = Property {
 
 /// When each last began to listen, in this life of it.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Patient(BTreeMap<ProcessId, (Monotonic, EventId)>);
+pub(crate) struct Patient(OrdMap<ProcessId, (Monotonic, EventId)>);
 
 impl Checker for Patient {
     fn hears(&self) -> &'static [u16] {

@@ -9,8 +9,7 @@
 //! Never here: whether it takes part again (`process/rejoins`).
 //! Modelled on: ZOOKEEPER-1653, 2307: a crash between two files that no start gets over.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
@@ -36,12 +35,12 @@ const ELECTING: SimDuration = SimDuration::from_secs(180);
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Restarts {
     healed: Option<SimTime>,
-    dead: BTreeSet<ProcessId>,
+    dead: OrdSet<ProcessId>,
     /// When each last started or ended.
-    turned: BTreeMap<ProcessId, SimTime>,
-    started: BTreeMap<ProcessId, (SimTime, EventId)>,
+    turned: OrdMap<ProcessId, SimTime>,
+    started: OrdMap<ProcessId, (SimTime, EventId)>,
     /// Whose volume has lost something: no start of theirs counts, and none is waited for.
-    spoilt: BTreeSet<ProcessId>,
+    spoilt: OrdSet<ProcessId>,
     /// When somebody first did not last after all healed: a start that counts will tell.
     struggled: Option<SimTime>,
 }

@@ -10,9 +10,8 @@ mod sentences;
 mod stack;
 mod zookeeper;
 
-use std::collections::BTreeSet;
-
 use super::{Names, Oracle};
+use crate::collections::OrdSet;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::{Monotonic, SimDuration, SimTime};
@@ -59,7 +58,7 @@ impl Report {
     }
 
     /// The properties that it breaks.
-    fn broken(self) -> BTreeSet<&'static str> {
+    fn broken(self) -> OrdSet<&'static str> {
         let (violations, _) = self.oracle.finish(self.at);
         violations.into_iter().map(|violation| violation.property).collect()
     }

@@ -4,8 +4,7 @@
 //! Never here: a model; each history was there before the bug was planted in one.
 //! Modelled on: reference/bugs.md, "Seen" and "Check".
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
@@ -20,10 +19,10 @@ const SERVICE: ServiceName = ServiceName(0);
 
 /// Which properties a history violates. Its sentences are parted by semicolons, a second apart:
 /// who, what, and at which place in the log, written as term and number.
-pub(super) fn violated(history: &str) -> BTreeSet<&'static str> {
+pub(super) fn violated(history: &str) -> OrdSet<&'static str> {
     let mut oracle = Oracle::new(Names::default());
     let (mut at, mut event) = (SimTime::START, 0);
-    let mut terms = BTreeMap::new();
+    let mut terms = OrdMap::new();
     for sentence in history.split(';') {
         at = at + SimDuration::from_secs(1);
         let words: Vec<&str> = sentence.split_whitespace().collect();

@@ -7,8 +7,7 @@
 //! Never here: whether the service works meanwhile.
 //! Modelled on: HADOOP-10251: a healthy lock, and both NameNodes standby.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
@@ -25,9 +24,9 @@ pub const PROPERTY: Property = Property {
 /// Claims, ideas, and since when they do not fit.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Belief {
-    active: BTreeSet<(ResourceName, ProcessId)>,
-    controllers: BTreeSet<ProcessId>,
-    ideas: BTreeMap<ProcessId, (ProcessId, Option<Role>)>,
+    active: OrdSet<(ResourceName, ProcessId)>,
+    controllers: OrdSet<ProcessId>,
+    ideas: OrdMap<ProcessId, (ProcessId, Option<Role>)>,
     healed: Option<SimTime>,
     wrong: Option<(SimTime, EventId)>,
 }

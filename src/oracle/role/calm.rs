@@ -4,8 +4,7 @@
 //! Never here: the failovers that faults cause.
 //! Modelled on: HDFS-3906, HADOOP-9220: clusters that fail over for ever.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::EventId;
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
@@ -27,7 +26,7 @@ const CHANGES_MAX: u32 = 2;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Calm {
     healed: Option<SimTime>,
-    changes: BTreeMap<ResourceName, (u32, EventId)>,
+    changes: OrdMap<ResourceName, (u32, EventId)>,
 }
 
 impl Checker for Calm {

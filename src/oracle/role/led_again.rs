@@ -6,8 +6,7 @@
 //! Never here: a resource with a dead member, which may be the one that it needs.
 //! Modelled on: HIVE-29720; the eventual leader of Chandra, Hadzilacos and Toueg.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::EventId;
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
@@ -27,7 +26,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct LedAgain {
     members: Members,
     /// Of all that was ever led: since when it could be, and is not.
-    vacant: BTreeMap<ResourceName, Option<(SimTime, EventId)>>,
+    vacant: OrdMap<ResourceName, Option<(SimTime, EventId)>>,
 }
 
 impl LedAgain {

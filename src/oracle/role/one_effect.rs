@@ -7,8 +7,7 @@
 //! Never here: what is acknowledged (`log/complete` compares that); stale reads.
 //! Modelled on: HDFS-2693; fencing tokens.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, ResourceName, Role, kind};
@@ -24,7 +23,7 @@ pub const PROPERTY: Property = Property {
 /// Who gave a role up, and when.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OneEffect {
-    lost: BTreeMap<(ResourceName, ProcessId), EventId>,
+    lost: OrdMap<(ResourceName, ProcessId), EventId>,
 }
 
 impl Checker for OneEffect {

@@ -7,8 +7,7 @@
 //! Never here: why it ended; ends by a fault.
 //! Modelled on: HDFS-3891: a standby that found no quorum of journals ended itself.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, Role, kind};
@@ -24,7 +23,7 @@ pub const PROPERTY: Property = Property {
 /// Since when each is a standby.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Outlives {
-    standbys: BTreeMap<ProcessId, EventId>,
+    standbys: OrdMap<ProcessId, EventId>,
 }
 
 impl Checker for Outlives {

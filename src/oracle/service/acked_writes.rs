@@ -4,11 +4,9 @@
 //! Never here: writes of unknown outcome; how much is lost (that is `measure::loss`).
 //! Modelled on: Jepsen's set checker.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::EventId;
 use crate::engine::note::Stamped;
-use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimTime;
 use crate::history::{Fact, OpId, Outcome, ServiceName, SharedLog, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
@@ -23,9 +21,9 @@ pub const PROPERTY: Property = Property {
 /// Acknowledged writes, and those an audit missed.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AckedWrites {
-    writing: SmallMap<OpId, ServiceName>,
+    writing: OrdMap<OpId, ServiceName>,
     acknowledged: SharedLog<(OpId, EventId)>,
-    missing: BTreeMap<(ServiceName, OpId), (SimTime, EventId)>,
+    missing: OrdMap<(ServiceName, OpId), (SimTime, EventId)>,
 }
 
 impl Checker for AckedWrites {
@@ -54,8 +52,8 @@ impl Checker for AckedWrites {
         if self.missing.is_empty() {
             return;
         }
-        let acknowledged: BTreeMap<_, _> = self.acknowledged.iter().copied().collect();
-        let mut lost: BTreeMap<ServiceName, (SimTime, Vec<EventId>, u64)> = BTreeMap::new();
+        let acknowledged: OrdMap<_, _> = self.acknowledged.iter().copied().collect();
+        let mut lost: OrdMap<ServiceName, (SimTime, Vec<EventId>, u64)> = OrdMap::new();
         for ((service, op), (at, event)) in &self.missing {
             if let Some(acked) = acknowledged.get(op) {
                 let first = || (*at, vec![*acked, *event], 0);

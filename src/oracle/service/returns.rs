@@ -5,11 +5,9 @@
 //! Never here: which faults are expected to heal (the runner says when all have).
 //! Modelled on: TigerBeetle's liveness mode; Jepsen's final phase.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::note::Stamped;
-use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimTime;
 use crate::history::{Action, Fact, OpId, Outcome, ServiceName, kind};
 use crate::oracle::{Checker, Evidence, Findings, GRACE, Gap, Property};
@@ -32,7 +30,7 @@ struct Request {
 struct Service {
     /// The first of these clients.
     client: ProcessId,
-    under_way: SmallMap<OpId, Request>,
+    under_way: OrdMap<OpId, Request>,
     /// Of reads and of writes, since the heal.
     failed: [bool; 2],
     returned: [bool; 2],
@@ -52,7 +50,7 @@ impl Service {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Returns {
     healed: Option<SimTime>,
-    services: BTreeMap<(ServiceName, usize), Service>,
+    services: OrdMap<(ServiceName, usize), Service>,
 }
 
 impl Checker for Returns {

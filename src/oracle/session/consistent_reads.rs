@@ -7,8 +7,7 @@
 //! Never here: whether the position is a new one (`session/monotone`, `service/linearizable`).
 //! Modelled on: ZooKeeper, sequential consistency: a read sees a prefix of the log.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::EventId;
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
@@ -38,9 +37,9 @@ struct Answer {
 /// Answers, and what nobody heard of.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ConsistentReads {
-    open: BTreeMap<OpId, (ObjectName, Action, ContentHash)>,
+    open: OrdMap<OpId, (ObjectName, Action, ContentHash)>,
     answers: SharedLog<Answer>,
-    unheard: BTreeSet<(ObjectName, ContentHash)>,
+    unheard: OrdSet<(ObjectName, ContentHash)>,
 }
 
 /// Content of a deletion: nothing is there.

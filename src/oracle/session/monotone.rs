@@ -6,8 +6,7 @@
 //! Never here: services that do not tell; what was read.
 //! Modelled on: ZooKeeper, single system image; monotonic reads (Terry 1994).
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, Position, SessionName, kind};
@@ -23,7 +22,7 @@ pub const PROPERTY: Property = Property {
 /// Bounded by the sessions.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Monotone {
-    last: BTreeMap<(ProcessId, SessionName), (Position, EventId)>,
+    last: OrdMap<(ProcessId, SessionName), (Position, EventId)>,
 }
 
 impl Checker for Monotone {

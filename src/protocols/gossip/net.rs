@@ -4,11 +4,10 @@
 //! Never here: what the packets say.
 //! Modelled on: UDP.
 
-use std::collections::BTreeMap;
-
 use super::phi::{self, Phi};
 use super::swim::{Packet, Swim};
 use super::{Draw, Post};
+use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 
@@ -81,7 +80,7 @@ pub(super) struct Net<M: Member> {
     pub cut: usize,
     /// Takes something out of each packet.
     pub strip: fn(&mut M::Message),
-    way: BTreeMap<(Monotonic, u64), (ProcessId, ProcessId, M::Message)>,
+    way: OrdMap<(Monotonic, u64), (ProcessId, ProcessId, M::Message)>,
     sent: u64,
 }
 
@@ -99,7 +98,7 @@ impl<M: Member> Net<M> {
         };
         let members = all.iter().map(new).collect();
         let now = Monotonic::from_nanos(0);
-        let way = BTreeMap::new();
+        let way = OrdMap::new();
         Net { now, members, dice, loss: 0, cut: 0, strip: |_| (), way, sent: 0 }
     }
 

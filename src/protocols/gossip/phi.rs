@@ -5,10 +5,9 @@
 //! Modelled on: Cassandra `gms/Gossiper.java`, `gms/FailureDetector.java`.
 //! Left out: leaving on purpose, quarantine of those who did, the shadow round.
 
-use std::collections::BTreeMap;
-
 use super::window::Window;
 use super::{Draw, Life, Post, some_of};
+use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 
@@ -71,7 +70,7 @@ pub struct Phi {
     /// Whom a member asks that knows nobody.
     seeds: Vec<ProcessId>,
     beat: Beat,
-    members: BTreeMap<ProcessId, Member>,
+    members: OrdMap<ProcessId, Member>,
     next: Monotonic,
     looked: Monotonic,
     paused: Option<Monotonic>,
@@ -90,7 +89,7 @@ impl Phi {
             settings,
             seeds: seeds.iter().copied().filter(|seed| *seed != me).collect(),
             beat: Beat { generation, version: 0 },
-            members: BTreeMap::new(),
+            members: OrdMap::new(),
             next: now + settings.interval,
             looked: now,
             paused: None,
@@ -183,7 +182,7 @@ impl Phi {
         let answer = match message {
             Message::Syn(digests) => {
                 // `examineGossiper`
-                let theirs: BTreeMap<ProcessId, Beat> = digests.into_iter().collect();
+                let theirs: OrdMap<ProcessId, Beat> = digests.into_iter().collect();
                 let newer = self.beats(|id| theirs.get(&id).copied() < self.known(id));
                 let is_older = |(id, beat): &(&ProcessId, &Beat)| self.known(**id) < Some(**beat);
                 let older = theirs.iter().filter(is_older).map(|(id, _)| *id).collect();

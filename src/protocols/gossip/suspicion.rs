@@ -5,8 +5,7 @@
 //! Modelled on: hashicorp/memberlist `suspicion.go`, `suspicionTimeout`; Lifeguard (Dadgar and
 //! others, 2017).
 
-use std::collections::BTreeSet;
-
+use crate::collections::OrdSet;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 
@@ -19,7 +18,7 @@ pub(super) struct Suspicion {
     max: SimDuration,
     began: Monotonic,
     /// Who has said so, the first one included.
-    said: BTreeSet<ProcessId>,
+    said: OrdSet<ProcessId>,
 }
 
 const MILLION: u64 = 1_000_000;
@@ -57,7 +56,7 @@ impl Suspicion {
         (min, max): (SimDuration, SimDuration),
         began: Monotonic,
     ) -> Suspicion {
-        Suspicion { wanted, min, max, began, said: BTreeSet::from([from]) }
+        Suspicion { wanted, min, max, began, said: OrdSet::from([from]) }
     }
 
     /// Somebody says so, too. `false`: that is nothing new, or enough have said it.

@@ -6,10 +6,9 @@
 //! Das, Gupta and Motivala (2002) and Lifeguard; who was away long is asked again as Serf does it.
 //! Left out: leaving on purpose; the probe over TCP that goes beside the indirect ones.
 
-use std::collections::BTreeMap;
-
 use super::suspicion::{Suspicion, timeout_of};
 use super::{Draw, Life, Post, some_of};
+use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 
@@ -151,11 +150,11 @@ pub struct Swim {
     incarnation: u64,
     /// `awareness`: how much this member has reason to doubt itself.
     doubt: u64,
-    members: BTreeMap<ProcessId, Member>,
+    members: OrdMap<ProcessId, Member>,
     /// Whom it asks next, from behind.
     round: Vec<ProcessId>,
     probe: Option<Probe>,
-    errands: BTreeMap<u64, Errand>,
+    errands: OrdMap<u64, Errand>,
     last: u64,
     /// What is passed on, and how often each was already.
     queue: Vec<(News, u64)>,
@@ -181,10 +180,10 @@ impl Swim {
             addresses: others.to_vec(),
             incarnation: life << 32,
             doubt: 0,
-            members: BTreeMap::new(),
+            members: OrdMap::new(),
             round: Vec::new(),
             probe: None,
-            errands: BTreeMap::new(),
+            errands: OrdMap::new(),
             last: 0,
             queue: Vec::new(),
             next_probe: within(settings.probe_interval),
@@ -357,9 +356,7 @@ impl Swim {
 
     fn end_errands(&mut self, now: Monotonic, post: &mut Post<Packet>) {
         let is_over = |_: &u64, errand: &mut Errand| errand.end <= now;
-        let over: Vec<Errand> =
-            self.errands.extract_if(.., is_over).map(|(_, errand)| errand).collect();
-        for Errand { asked: (from, number), .. } in over {
+        for (_, Errand { asked: (from, number), .. }) in self.errands.extract(is_over) {
             post.push((from, self.packet(Purpose::Nack(number))));
         }
     }

@@ -8,8 +8,7 @@
 //! `PickTabletServer`.
 //! Left out: several tables and ranges, whose replicas are spread each for itself.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::protocols::raft::Server;
 
 /// A tablet server that may get a replica.
@@ -38,7 +37,7 @@ fn location(
     count: usize,
     draw: Draw<'_>,
 ) -> Option<u32> {
-    let mut locations: BTreeMap<u32, (u64, u64)> = BTreeMap::new();
+    let mut locations: OrdMap<u32, (u64, u64)> = OrdMap::new();
     for candidate in candidates {
         let (servers, load) = locations.entry(candidate.location).or_default();
         (*servers, *load) = (*servers + 1, *load + candidate.replicas);

@@ -6,10 +6,9 @@
 //! Modelled on: Hadoop `LeaseManager` (3.4.1).
 //! Left out: the soft limit: nobody else asks for a file that is open.
 
-use std::collections::BTreeMap;
-
 use super::namespace::{Change, InodeId, Name};
 use super::retry_cache::CallKey;
+use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// A client (`clientName`).
@@ -21,7 +20,7 @@ const NAMENODE: Holder = Holder(0);
 
 /// Files under construction, with who holds each and where it lies: what edits and images tell.
 #[derive(Clone, Debug, Default)]
-pub struct OpenFiles(BTreeMap<InodeId, (Holder, (InodeId, Name))>);
+pub struct OpenFiles(OrdMap<InodeId, (Holder, (InodeId, Name))>);
 
 impl OpenFiles {
     /// An edit is made or replayed; who has got a file by it.
@@ -77,13 +76,13 @@ pub struct Leases {
     hard_limit: SimDuration,
     files: OpenFiles,
     /// Of each who holds a file.
-    renewed: BTreeMap<Holder, Monotonic>,
+    renewed: OrdMap<Holder, Monotonic>,
 }
 
 impl Leases {
     /// None; they will last for `dfs.namenode.lease-hard-limit-sec`.
     pub fn new(hard_limit: SimDuration) -> Leases {
-        Leases { hard_limit, files: OpenFiles::default(), renewed: BTreeMap::new() }
+        Leases { hard_limit, files: OpenFiles::default(), renewed: OrdMap::new() }
     }
 
     /// An image is loaded: whoever holds a file in it has a new lease.

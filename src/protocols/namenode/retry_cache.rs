@@ -187,7 +187,7 @@ mod tests {
         #[test]
         fn at_most_once(calls in prop::collection::vec((0..20_u64, any::<bool>()), 1..300)) {
             let mut cache = RetryCache::new(EXPIRY);
-            let mut done = std::collections::BTreeSet::new();
+            let mut done = crate::collections::OrdSet::new();
             for (second, (call, works)) in calls.into_iter().enumerate() {
                 let key = CallKey { client: 1, call };
                 match cache.admit(key, at(second as u64)) {

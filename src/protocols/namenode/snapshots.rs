@@ -7,10 +7,9 @@
 //! Left out: snapshots of one directory, open files (of which upstream takes the length of that
 //! moment).
 
-use std::collections::BTreeMap;
-
 use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, STUMP, find};
 use super::shared_map::SharedMap;
+use crate::collections::OrdMap;
 
 type Tree = SharedMap<(InodeId, Name), Inode>;
 
@@ -27,10 +26,10 @@ struct Snapshot {
 /// All snapshots of a tree, and the files that nothing but a snapshot has.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Snapshots {
-    by_name: BTreeMap<u64, Snapshot>,
+    by_name: OrdMap<u64, Snapshot>,
     id_last: u64,
     /// Deleted files whose blocks stay, and the newest snapshot of when they were deleted.
-    deleted: BTreeMap<InodeId, u64>,
+    deleted: OrdMap<InodeId, u64>,
 }
 
 impl Snapshots {
@@ -133,7 +132,7 @@ impl Namespace {
         let none = SharedMap::default();
         let old = from.map_or(Some(&none), |from| self.snapshots.tree(from))?;
         let new = to.map_or(Some(&self.children), |to| self.snapshots.tree(to))?;
-        let names = |tree: &SharedMap<_, Inode>| -> BTreeMap<InodeId, Name> {
+        let names = |tree: &SharedMap<_, Inode>| -> OrdMap<InodeId, Name> {
             let top = tree.range_from((ROOT, Name(0))).take_while(|(key, _)| key.0 == ROOT);
             top.map(|((_, name), inode)| (inode.id, name)).collect()
         };

@@ -5,7 +5,6 @@
 //! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/MODELS.md, "qjm".
 //! Left out: upgrade and rollback of the storage layout; Java `assert` (off in production).
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub use super::journal_words::{
@@ -16,6 +15,7 @@ pub use super::journal_words::{
 use super::cache::Cache;
 use super::segments::{LogFile, Segments};
 use super::{Answer, Call, Epoch, Manifest, Refusal, RequestInfo, TxId};
+use crate::collections::{OrdMap, OrdSet};
 use crate::protocols::Outbox;
 
 /// What the call that holds the journal does once the disk has answered.
@@ -67,8 +67,8 @@ pub struct Journal<E> {
     pub(super) writer: Epoch,
     pub(super) committed: Option<TxId>,
     pub(super) segments: Segments,
-    pub(super) accepted: BTreeMap<TxId, Accepted>,
-    pub(super) downloads: BTreeMap<(TxId, Epoch), u64>,
+    pub(super) accepted: OrdMap<TxId, Accepted>,
+    pub(super) downloads: OrdMap<(TxId, Epoch), u64>,
     // In memory.
     pub(super) serial: Option<u64>,
     pub(super) open: Option<Open>,
@@ -443,7 +443,7 @@ impl<E: Clone> Journal<E> {
                 self.move_aside(file.start, out);
             }
         }
-        let downloads: BTreeSet<(TxId, Epoch)> = self.downloads.keys().copied().collect();
+        let downloads: OrdSet<(TxId, Epoch)> = self.downloads.keys().copied().collect();
         for (start, epoch) in downloads.into_iter().filter(|(start, _)| *start < min) {
             self.downloads.remove(&(start, epoch));
             out.ask(Ask::PurgeDownload { start, epoch });

@@ -5,9 +5,8 @@
 //! Modelled on: Hadoop `FileJournalManager.java`, `qjournal/server/JNStorage.java` (3.4.1).
 //! Left out: corrupt headers; a file ends at its last whole edit.
 
-use std::collections::BTreeMap;
-
 use super::{Refusal, SegmentState, TxId};
+use crate::collections::OrdMap;
 
 /// The files that begin at one edit, each with the number of edits in it. Both at once is a
 /// state that upstream can reach (the syncer's copy beside a left-over) and then stumbles over.
@@ -44,7 +43,7 @@ impl LogFile {
 /// All log files of a journal, by first edit.
 #[derive(Clone, Debug, Default)]
 pub struct Segments {
-    files: BTreeMap<TxId, Files>,
+    files: OrdMap<TxId, Files>,
 }
 
 impl Segments {

@@ -7,7 +7,9 @@
 //! Modelled on: PostgreSQL 17 `syncrep.c`: `SyncRepGetSyncRecPtr`, `SyncRepReleaseWaiters`.
 //! Left out: levels of single transactions.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+
+use crate::collections::OrdMap;
 
 /// `synchronous_commit`
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -99,14 +101,14 @@ pub struct Standbys {
     wanted: Wanted,
     /// The last transaction from before these were wanted.
     since: u64,
-    reached: BTreeMap<Standby, Reached>,
+    reached: OrdMap<Standby, Reached>,
     waiting: VecDeque<u64>,
 }
 
 impl Standbys {
     /// Of a primary that nobody copies yet.
     pub const fn new(level: Level, wanted: Wanted) -> Standbys {
-        Standbys { level, wanted, since: 0, reached: BTreeMap::new(), waiting: VecDeque::new() }
+        Standbys { level, wanted, since: 0, reached: OrdMap::new(), waiting: VecDeque::new() }
     }
 
     /// Up to where the wanted ones have come.

@@ -5,7 +5,9 @@
 //! Modelled on: InnoDB under READ COMMITTED, which the Metastore asks for.
 //! Left out: gap locks and deadlocks (the Metastore's transactions lock in one order).
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+
+use crate::collections::OrdMap;
 
 /// An open transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,14 +25,14 @@ struct Lock {
 /// All rows by key.
 #[derive(Clone, Debug)]
 pub struct Store<K, V> {
-    rows: BTreeMap<K, V>,
-    locks: BTreeMap<K, Lock>,
-    open: BTreeMap<Trx, Vec<Change<K, V>>>,
+    rows: OrdMap<K, V>,
+    locks: OrdMap<K, Lock>,
+    open: OrdMap<Trx, Vec<Change<K, V>>>,
 }
 
 impl<K, V> Default for Store<K, V> {
     fn default() -> Store<K, V> {
-        Store { rows: BTreeMap::new(), locks: BTreeMap::new(), open: BTreeMap::new() }
+        Store { rows: OrdMap::new(), locks: OrdMap::new(), open: OrdMap::new() }
     }
 }
 

@@ -5,10 +5,11 @@
 //! Modelled on: 3.8.4 `QuorumCnxManager`. Left out: multiple addresses, the accept thread
 //! that waits for a silent peer's hello, name resolution under the manager's lock.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::rules::{Dials, ElectionRules};
 use super::types::{Link, Notification, Settings, Sid};
+use crate::collections::OrdMap;
 use crate::engine::time::SimDuration;
 use crate::protocols::Outbox;
 
@@ -48,7 +49,7 @@ pub struct Connections {
     me: Sid,
     cnx_timeout: SimDuration,
     rules: ElectionRules,
-    peers: BTreeMap<Sid, Peer>,
+    peers: OrdMap<Sid, Peer>,
     /// What the sending thread gets to when its present dial is over.
     behind_dial: VecDeque<(Sid, Option<Notification>)>,
 }

@@ -4,8 +4,6 @@
 //! Never here: what a leader or a learner decides.
 //! Modelled on: 3.8.4 `QuorumPeer` (fields), `ZooKeeperServer` (shared pipeline).
 
-use std::collections::BTreeSet;
-
 use super::database::Database;
 use super::interface::{Effect, Logged, Machine, Ticket, Timer, Volume, WriteKind};
 use super::log_thread::LogThread;
@@ -13,6 +11,7 @@ use super::oracle::Oracle;
 use super::rules::{Progress, Rules};
 use super::types::{Ballot, Epoch, Settings, Sid, Zxid};
 use super::verifier::Views;
+use crate::collections::OrdSet;
 use crate::engine::time::Monotonic;
 use crate::protocols::Outbox;
 
@@ -73,13 +72,13 @@ impl<M: Machine> Core<M> {
     }
 
     /// Whether these servers are a quorum.
-    pub fn is_quorum(&self, servers: &BTreeSet<Sid>) -> bool {
+    pub fn is_quorum(&self, servers: &OrdSet<Sid>) -> bool {
         let (votes, of) = self.votes(servers);
         (self.rules.quorum)(votes, of)
     }
 
     /// How many votes they have, and of how many. An oracle's yes stands for all.
-    pub fn votes(&self, servers: &BTreeSet<Sid>) -> (usize, usize) {
+    pub fn votes(&self, servers: &OrdSet<Sid>) -> (usize, usize) {
         if let Some(views) = &self.views {
             return views.committed.voters.votes(servers);
         }

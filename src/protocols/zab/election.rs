@@ -5,13 +5,12 @@
 //! Modelled on: 3.8.4 `FastLeaderElection#lookForLeader`, `Messenger.WorkerReceiver`.
 //! Left out: observers.
 
-use std::collections::BTreeMap;
-
 use super::groups::Groups;
 use super::oracle::Oracle;
 use super::rules::{self, Rules};
 use super::types::{Ballot, Epoch, Notification, PeerState, Round, Settings, Sid, Vote, Zxid};
 use super::verifier::{QuorumVerifier, Views};
+use crate::collections::OrdMap;
 use crate::engine::time::SimDuration;
 use crate::protocols::Outbox;
 
@@ -67,8 +66,8 @@ pub struct Election {
     round: Round,
     initial: Ballot,
     proposal: Ballot,
-    recvset: BTreeMap<Sid, Vote>,
-    outofelection: BTreeMap<Sid, Vote>,
+    recvset: OrdMap<Sid, Vote>,
+    outofelection: OrdMap<Sid, Vote>,
     not_timeout: SimDuration,
 }
 
@@ -92,8 +91,8 @@ impl Election {
             round: Round(0),
             initial: own,
             proposal: own,
-            recvset: BTreeMap::new(),
-            outofelection: BTreeMap::new(),
+            recvset: OrdMap::new(),
+            outofelection: OrdMap::new(),
             not_timeout: settings.notification_min,
         }
     }
@@ -297,13 +296,13 @@ impl Election {
         out.ask(Effect::ArmPoll(self.not_timeout));
     }
 
-    fn settled_by(&self, votes: &BTreeMap<Sid, Vote>, vote: &Vote) -> bool {
+    fn settled_by(&self, votes: &OrdMap<Sid, Vote>, vote: &Vote) -> bool {
         let leader = vote.ballot.leader;
         self.quorum_agrees(votes, vote)
             && (self.rules.election.believed)(votes, leader, vote.round, (self.me, self.round))
     }
 
-    fn quorum_agrees(&self, votes: &BTreeMap<Sid, Vote>, vote: &Vote) -> bool {
+    fn quorum_agrees(&self, votes: &OrdMap<Sid, Vote>, vote: &Vote) -> bool {
         let agreeing = rules::agreeing(votes, vote, self.rules.election.agree);
         if let Some(views) = self.views {
             let minds_next = vote.state == PeerState::Looking || self.rules.election.joins_by_next;

@@ -4,9 +4,8 @@
 //! Never here: what is a majority (`rules`); how zoo.cfg is read.
 //! Modelled on: ZooKeeper 3.8.4 `QuorumHierarchical#containsQuorum`.
 
-use std::collections::BTreeSet;
-
 use super::types::Sid;
+use crate::collections::OrdSet;
 
 /// The servers of each group, and their weights. Mostly there is none: each server has one vote.
 #[derive(Clone, Debug, Default)]
@@ -15,7 +14,7 @@ pub struct Groups(pub Vec<Vec<(Sid, u64)>>);
 impl Groups {
     /// How many votes some servers have, and of how many. A group has one vote, unless it weighs
     /// nothing, and gives it to more than half of its weight.
-    pub fn votes(&self, servers: &BTreeSet<Sid>, voters: usize) -> (usize, usize) {
+    pub fn votes(&self, servers: &OrdSet<Sid>, voters: usize) -> (usize, usize) {
         if self.0.is_empty() {
             return (servers.len(), voters);
         }
@@ -57,6 +56,6 @@ mod tests {
             [(0, 2), (1, 2), (2, 2)]
         );
         assert!(groups.may_lead(Sid(2)) && !groups.may_lead(Sid(6)));
-        assert_eq!(Groups::default().votes(&BTreeSet::from([Sid(2)]), 3), (1, 3));
+        assert_eq!(Groups::default().votes(&OrdSet::from([Sid(2)]), 3), (1, 3));
     }
 }

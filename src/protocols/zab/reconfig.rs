@@ -5,12 +5,11 @@
 //! Modelled on: ZooKeeper 3.8.4 `QuorumPeer#setLastSeenQuorumVerifier`, `#setQuorumVerifier`,
 //! `#processReconfig`, `#updateVote`, `SyncedLearnerTracker`.
 
-use std::collections::BTreeSet;
-
 use super::core::{Core, Turn};
 use super::interface::{Effect, Logged, Machine, Volume, WriteKind};
 use super::types::{Ballot, Epoch, Settings, Sid, Zxid};
 use super::verifier::{QuorumVerifier, Views, Voters};
+use crate::collections::OrdSet;
 
 /// The configuration that a transaction proposes.
 pub(super) fn proposed<M: Machine>(logged: &Logged<M::Txn>) -> Option<QuorumVerifier> {
@@ -40,7 +39,7 @@ impl<M: Machine> Core<M> {
     }
 
     /// `hasAllQuorums`: of the committed configuration, and of the next if there is one.
-    pub fn has_all_quorums(&self, servers: &BTreeSet<Sid>) -> bool {
+    pub fn has_all_quorums(&self, servers: &OrdSet<Sid>) -> bool {
         let next = self.views.and_then(|views| views.next()).map(|next| next.voters.votes(servers));
         self.is_quorum(servers) && next.is_none_or(|(votes, of)| (self.rules.quorum)(votes, of))
     }

@@ -4,9 +4,8 @@
 //! Never here: when either changes (`reconfig`); addresses, groups, the oracle.
 //! Modelled on: ZooKeeper 3.8.4 `QuorumMaj`, `QuorumPeer#getCurrentAndNextConfigVoters`.
 
-use std::collections::BTreeSet;
-
 use super::types::{Sid, Zxid};
+use crate::collections::OrdSet;
 
 /// `getVotingMembers`: a bit for each server, the lowest for server 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -37,7 +36,7 @@ impl Voters {
     }
 
     /// How many of them are among these servers, and how many they are.
-    pub fn votes(self, servers: &BTreeSet<Sid>) -> (usize, usize) {
+    pub fn votes(self, servers: &OrdSet<Sid>) -> (usize, usize) {
         (servers.iter().filter(|sid| self.contains(**sid)).count(), self.count())
     }
 }

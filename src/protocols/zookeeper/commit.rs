@@ -5,9 +5,10 @@
 //! Modelled on: ZooKeeper 3.8.4 `quorum/CommitProcessor.java`.
 //! Left out: worker threads, batch sizes (1 logical executor; commits one at a time).
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::types::{Cxid, SessionId};
+use crate::collections::OrdMap;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Waiting<R> {
@@ -19,7 +20,7 @@ struct Waiting<R> {
 /// What waits at one server, by session. `R` is whatever the server needs to answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommitProcessor<R> {
-    waiting: BTreeMap<SessionId, VecDeque<Waiting<R>>>,
+    waiting: OrdMap<SessionId, VecDeque<Waiting<R>>>,
 }
 
 /// What a commit lets through.
@@ -33,7 +34,7 @@ pub struct Released<R> {
 
 impl<R> Default for CommitProcessor<R> {
     fn default() -> CommitProcessor<R> {
-        CommitProcessor { waiting: BTreeMap::new() }
+        CommitProcessor { waiting: OrdMap::new() }
     }
 }
 

@@ -5,9 +5,10 @@
 //! Modelled on: ZooKeeper 3.8.4 `server/PrepRequestProcessor.java` (one thread, FIFO).
 //! Left out: ACLs, quotas, local sessions.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use crate::collections::OrdMap;
 use crate::engine::time::Monotonic;
 
 use super::sessions::{Owner, SessionTracker};
@@ -50,7 +51,7 @@ struct ChangeRecord {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Prep {
     outstanding: VecDeque<ChangeRecord>,
-    newest: BTreeMap<Path, ChangeRecord>,
+    newest: OrdMap<Path, ChangeRecord>,
 }
 
 /// One request at work: the tree, what is under way, and what it would add.

@@ -248,8 +248,8 @@ enum Step {
 /// A tree by brute force: path to owner; everything applied at once.
 #[derive(Default)]
 struct Plain {
-    nodes: BTreeMap<String, Option<u64>>,
-    alive: std::collections::BTreeSet<u64>,
+    nodes: OrdMap<String, Option<u64>>,
+    alive: crate::collections::OrdSet<u64>,
 }
 
 impl Plain {

@@ -5,11 +5,10 @@
 //! Modelled on: ZooKeeper 3.8.4 `PrepRequestProcessor#pRequest2Txn`, the incremental form.
 //! Left out: a whole new list, an expected version, ACLs, `standaloneEnabled = false`.
 
-use std::collections::BTreeSet;
-
 use super::prep::{Prepared, Source};
 use super::sessions::SessionTracker;
 use super::types::{Code, SessionTxn, Txn};
+use crate::collections::OrdSet;
 use crate::protocols::zab::rules::majority;
 use crate::protocols::zab::{Sid, Views, Voters};
 
@@ -28,7 +27,7 @@ impl Reconfig {
         self,
         source: Source,
         tracker: &mut SessionTracker,
-        (views, in_step): (Views, &BTreeSet<Sid>),
+        (views, in_step): (Views, &OrdSet<Sid>),
     ) -> Prepared {
         let session = tracker.check(source.session, source.owner).map_err(Code::from);
         let txn = match session.and_then(|()| self.voters(views, in_step)) {
@@ -38,7 +37,7 @@ impl Reconfig {
         Prepared::Propose(SessionTxn { session: source.session, cxid: source.cxid, txn })
     }
 
-    fn voters(self, views: Views, in_step: &BTreeSet<Sid>) -> Result<Voters, Code> {
+    fn voters(self, views: Views, in_step: &OrdSet<Sid>) -> Result<Voters, Code> {
         let voters = Voters(views.last_seen.voters.0 & !self.leaving.0 | self.joining.0);
         let (there, of) = voters.votes(in_step);
         if views.last_seen.version != views.committed.version {
@@ -61,7 +60,7 @@ mod tests {
     #[test]
     fn one_change_at_a_time_and_only_to_voters_of_whom_most_are_there() {
         let mut views = Views::first(Voters(0b0111));
-        let in_step = BTreeSet::from([Sid(1), Sid(2)]);
+        let in_step = OrdSet::from([Sid(1), Sid(2)]);
         let asks = |joining, leaving, views| {
             Reconfig { joining: Voters(joining), leaving: Voters(leaving) }.voters(views, &in_step)
         };

@@ -6,8 +6,7 @@
 //! `quorum/LearnerSessionTracker.java`.
 //! Left out: local sessions, passwords.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{Monotonic, SimDuration};
 
 use super::bugs::SessionRules;
@@ -56,8 +55,8 @@ pub struct SessionTracker {
     rules: SessionRules,
     tick_ms: u64,
     next_sweep_ms: u64,
-    sessions: BTreeMap<SessionId, Session>,
-    buckets: BTreeMap<u64, BTreeSet<SessionId>>,
+    sessions: OrdMap<SessionId, Session>,
+    buckets: OrdMap<u64, OrdSet<SessionId>>,
     longest: SimDuration,
 }
 
@@ -78,8 +77,8 @@ impl SessionTracker {
             rules,
             tick_ms: tick.as_millis(),
             next_sweep_ms: 0,
-            sessions: BTreeMap::new(),
-            buckets: BTreeMap::new(),
+            sessions: OrdMap::new(),
+            buckets: OrdMap::new(),
             longest: SimDuration::ZERO,
         };
         tracker.next_sweep_ms = tracker.grid(millis(now));
@@ -226,7 +225,7 @@ impl SessionTracker {
 /// What a learner has heard of its clients since the leader's last ping.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TouchTable {
-    touched: BTreeMap<SessionId, SimDuration>,
+    touched: OrdMap<SessionId, SimDuration>,
 }
 
 impl TouchTable {

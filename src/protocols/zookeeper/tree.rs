@@ -5,9 +5,9 @@
 //! Modelled on: ZooKeeper 3.8.4 `server/DataTree.java`, `ZKDatabase.java`, `FinalRequestProcessor`.
 //! Left out: quotas, the `/zookeeper` subtree, ACL cache.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::SimDuration;
 use crate::protocols::zab::{Machine, Voters};
 
@@ -25,7 +25,7 @@ struct Node {
     version: u32,
     creations: u32,
     owner: Option<SessionId>,
-    children: BTreeSet<Arc<str>>,
+    children: OrdSet<Arc<str>>,
     /// Its part of the tree's digest.
     digest: u64,
 }
@@ -33,9 +33,9 @@ struct Node {
 /// The replicated state. Clones share what neither has changed since.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DataTree {
-    nodes: Arc<BTreeMap<Path, Node>>,
-    ephemerals: Arc<BTreeMap<SessionId, BTreeSet<Path>>>,
-    sessions: Arc<BTreeMap<SessionId, SimDuration>>,
+    nodes: Arc<OrdMap<Path, Node>>,
+    ephemerals: Arc<OrdMap<SessionId, OrdSet<Path>>>,
+    sessions: Arc<OrdMap<SessionId, SimDuration>>,
     /// Of all nodes and sessions, kept up with each change as upstream's `AdHash` is.
     digest: u64,
 }
@@ -125,7 +125,7 @@ impl DataTree {
     /// An empty tree: the root alone.
     pub fn new() -> DataTree {
         DataTree {
-            nodes: Arc::new(BTreeMap::from([(Path::from("/"), Node::default())])),
+            nodes: Arc::new(OrdMap::from([(Path::from("/"), Node::default())])),
             ephemerals: Arc::default(),
             sessions: Arc::default(),
             digest: 0,
@@ -149,7 +149,7 @@ impl DataTree {
     }
 
     /// The nodes that end with `session`.
-    pub fn ephemerals(&self, session: SessionId) -> BTreeSet<Path> {
+    pub fn ephemerals(&self, session: SessionId) -> OrdSet<Path> {
         self.ephemerals.get(&session).cloned().unwrap_or_default()
     }
 
@@ -402,7 +402,7 @@ mod tests {
 
     #[test]
     fn the_digest_that_is_kept_up_is_that_of_the_whole_tree() {
-        let (mut db, mut seen) = (DataTree::new(), BTreeSet::new());
+        let (mut db, mut seen) = (DataTree::new(), OrdSet::new());
         let txns = [
             create("/a", None, 1),
             Txn::CreateSession { timeout: SimDuration::from_secs(4) },

@@ -5,16 +5,15 @@
 //! Modelled on: ZooKeeper 3.8.4 `server/watch/WatchManager.java`, `DataTree.setWatches`.
 //! Left out: `addWatch` modes.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::tree::DataTree;
 use super::types::{Answer, Change, ChangeKind, Code, Path, Read, WatchSet};
+use crate::collections::{OrdMap, OrdSet};
 
 /// A connection of this server, by the number that the server gave it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct WatcherId(pub u64);
 
-type Table = BTreeMap<Path, BTreeSet<WatcherId>>;
+type Table = OrdMap<Path, OrdSet<WatcherId>>;
 
 /// The watches left at one server. They go with it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -48,7 +47,7 @@ impl Watches {
                 ChangeKind::Created | ChangeKind::DataChanged | ChangeKind::Deleted => {
                     self.data.remove(&change.path).unwrap_or_default()
                 }
-                ChangeKind::ChildrenChanged => BTreeSet::new(),
+                ChangeKind::ChildrenChanged => OrdSet::new(),
             };
             match change.kind {
                 ChangeKind::Deleted | ChangeKind::ChildrenChanged => {

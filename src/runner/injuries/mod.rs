@@ -11,12 +11,12 @@ mod triggers;
 mod typos;
 mod wires;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::triggers::{Armed, Edge};
 use super::claims::Claims;
 use super::targets::{Struck, Targets};
+use crate::collections::OrdMap;
 use crate::engine::control::DiskImage;
 use crate::engine::dice::{Address, Purpose, below, entity, weather_word};
 use crate::engine::id::{HostId, ProcessId};
@@ -81,7 +81,7 @@ struct State {
 #[derive(Clone, Debug)]
 pub(super) struct Injuries {
     states: Vec<State>,
-    agenda: BTreeMap<(SimTime, u32), Action>,
+    agenda: OrdMap<(SimTime, u32), Action>,
     planned: u32,
     seed: u64,
     kit: Arc<typos::Kit>,
@@ -119,7 +119,7 @@ impl Injuries {
         let put_off = SimDuration::from_nanos(if jitter == 0 { 0 } else { below(word, jitter) });
         let mut injuries = Injuries {
             states: Vec::new(),
-            agenda: BTreeMap::new(),
+            agenda: OrdMap::new(),
             planned: 0,
             seed,
             kit: Arc::new(typos::Kit { plants, sizes, names }),
@@ -244,11 +244,9 @@ impl Injuries {
     /// Carries out everything that is due now.
     pub(super) fn act(&mut self, world: &mut World, who: &Who<'_>) -> Happened {
         let mut happened = Happened::default();
-        while let Some(entry) = self.agenda.first_entry() {
-            if world.now() < entry.key().0 {
-                break;
-            }
-            let action = entry.remove();
+        while self.agenda.first_key_value().is_some_and(|((at, _), _)| *at <= world.now())
+            && let Some((_, action)) = self.agenda.pop_first()
+        {
             let mut targets = Targets::of(who, self.seed);
             match action {
                 Action::Arm(index) => self.arm(index, Edge::Strike, world, &targets),

@@ -4,9 +4,8 @@
 //! Never here: a measure that the record does not hold.
 //! Modelled on: -
 
-use std::collections::BTreeMap;
-
 use super::{Heard, Lane, Leg, Message, Request, Spell, State, Step, Trace};
+use crate::collections::OrdMap;
 use crate::engine::cause::{Cause, Stretch, What};
 use crate::engine::core::Life;
 use crate::engine::id::{EventId, ProcessId};
@@ -31,7 +30,7 @@ enum Part {
 #[derive(Default)]
 struct Spells {
     spells: Vec<Spell>,
-    open: BTreeMap<(usize, Part), usize>,
+    open: OrdMap<(usize, Part), usize>,
 }
 
 impl Spells {
@@ -126,7 +125,7 @@ impl Session {
 
     fn requests(&self, record: &Record) -> Vec<Request> {
         let mut requests: Vec<Request> = Vec::new();
-        let mut open: BTreeMap<(ServiceName, OpId), usize> = BTreeMap::new();
+        let mut open: OrdMap<(ServiceName, OpId), usize> = OrdMap::new();
         let place = |service: ServiceName| {
             let name = &self.names.services[service.0 as usize];
             record.services.iter().position(|one| one.name == *name)

@@ -4,9 +4,8 @@
 //! Never here: columns, colours.
 //! Modelled on: Lamport's happened-before (1978).
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::{Step, Trace};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::EventId;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::runner::record::{Record, TimelineLine, Weight};
@@ -80,8 +79,8 @@ impl Trace {
     }
 
     /// What was heard so often in a time.
-    fn repeated(&self, (from, to): (SimTime, SimTime), often: u32) -> BTreeSet<Kind<'_>> {
-        let mut seen: BTreeMap<_, u32> = BTreeMap::new();
+    fn repeated(&self, (from, to): (SimTime, SimTime), often: u32) -> OrdSet<Kind<'_>> {
+        let mut seen: OrdMap<_, u32> = OrdMap::new();
         for step in
             self.steps.iter().filter(|step| from <= step.at && step.at < to && is_heard(step))
         {

@@ -8,8 +8,7 @@ mod gather;
 mod led_to;
 mod wanted;
 
-use std::collections::BTreeSet;
-
+use crate::collections::OrdSet;
 use crate::engine::id::EventId;
 use crate::engine::time::SimTime;
 
@@ -176,7 +175,7 @@ impl Trace {
     pub fn lanes_from_above(&self) -> Vec<usize> {
         let role = |lane: usize| self.lanes[lane].role.as_str();
         let ends = self.messages.iter().map(|message| (role(message.from), role(message.to)));
-        let talks: BTreeSet<(&str, &str)> = ends.flat_map(|(a, b)| [(a, b), (b, a)]).collect();
+        let talks: OrdSet<(&str, &str)> = ends.flat_map(|(a, b)| [(a, b), (b, a)]).collect();
         let mut rows: Vec<usize> = self.busy_lanes().into_iter().collect();
         let mut roles: Vec<&str> = Vec::new();
         let callers = rows.iter().filter(|row| self.lanes[**row].client).map(|row| role(*row));
@@ -200,7 +199,7 @@ impl Trace {
     }
 
     /// Lanes to which more happened than their start, or that sent something, in order.
-    pub fn busy_lanes(&self) -> BTreeSet<usize> {
+    pub fn busy_lanes(&self) -> OrdSet<usize> {
         let ends = self.messages.iter().flat_map(|message| [message.from, message.to]);
         let steps = self.steps.iter().filter(|step| step.kind != "start");
         steps.map(|step| step.lane).chain(ends).collect()

@@ -4,9 +4,8 @@
 //! Never here: how a user writes it.
 //! Modelled on: display filters of packet analysers.
 
-use std::collections::BTreeSet;
-
 use super::{Message, Trace};
+use crate::collections::OrdSet;
 use crate::engine::id::EventId;
 use crate::engine::time::SimTime;
 
@@ -36,7 +35,7 @@ impl Trace {
         let lanes = self.lanes_of(&wanted.who)?;
         let past = wanted.past_of.map(|event| self.past_of(event)).transpose()?;
         let path = wanted.path_of.map(|service| self.path_of(service));
-        let chosen: Vec<BTreeSet<EventId>> = past.into_iter().chain(path).collect();
+        let chosen: Vec<OrdSet<EventId>> = past.into_iter().chain(path).collect();
         let led = |event: EventId| chosen.iter().all(|events| events.contains(&event));
         let kind = wanted.kind.to_lowercase();
         let called = |label: &str| label.to_lowercase().contains(&kind);
@@ -62,8 +61,8 @@ impl Trace {
         Ok(part)
     }
 
-    fn lanes_of(&self, who: &[String]) -> Result<BTreeSet<usize>, String> {
-        let mut found = BTreeSet::new();
+    fn lanes_of(&self, who: &[String]) -> Result<OrdSet<usize>, String> {
+        let mut found = OrdSet::new();
         for name in who {
             let lanes = self.lanes.iter().enumerate();
             let called = lanes.filter(|(_, lane)| lane.name == *name || lane.role == *name);
@@ -78,17 +77,17 @@ impl Trace {
         Ok(if who.is_empty() { (0..self.lanes.len()).collect() } else { found })
     }
 
-    fn path_of(&self, service: usize) -> BTreeSet<EventId> {
+    fn path_of(&self, service: usize) -> OrdSet<EventId> {
         self.paths.get(service).into_iter().flatten().map(|leg| leg.event).collect()
     }
 
     /// Causes and gates, and theirs.
-    fn past_of(&self, event: EventId) -> Result<BTreeSet<EventId>, String> {
+    fn past_of(&self, event: EventId) -> Result<OrdSet<EventId>, String> {
         if self.step(event).is_none() {
             let last = self.steps.last().map_or(0, |step| step.event.0);
             return Err(format!("there is no event {}; the last is {last}", event.0));
         }
-        let (mut past, mut open) = (BTreeSet::new(), vec![event]);
+        let (mut past, mut open) = (OrdSet::new(), vec![event]);
         while let Some(event) = open.pop() {
             if let Some(step) = self.step(event)
                 && past.insert(event)

@@ -7,8 +7,6 @@
 
 mod shared;
 
-use std::collections::BTreeMap;
-
 use super::api::client_admin::{AUDIT_ENDED, ClientAdmin, ClientCommand};
 use super::api::client_namenode::{
     ClientNamenode, ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FileStatus,
@@ -20,11 +18,11 @@ use super::client_load::{
 use super::file_system::ClientOptions;
 use crate::clients::hadoop_ipc::{CallId, RemoteException};
 use crate::clients::retry::{Failure, Finished, ProxyId, RetryInvocationHandler};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{self, below};
 use crate::engine::distributions::{exponential, uniform};
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
-use crate::engine::small_map::SmallMap;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{Action, Fact, OpId, Outcome};
 use crate::systems::{Arrival, Operations};
@@ -94,7 +92,7 @@ pub struct HdfsClient {
     options: ClientOptions,
     load: ClientLoad,
     calls: RetryInvocationHandler<ClientNamenode>,
-    under_way: SmallMap<CallId, Purpose>,
+    under_way: OrdMap<CallId, Purpose>,
     /// Number of the next operation.
     count: u64,
     sessions: u32,
@@ -112,7 +110,7 @@ impl HdfsClient {
             options,
             load,
             calls: RetryInvocationHandler::new(CALLS),
-            under_way: SmallMap::new(),
+            under_way: OrdMap::new(),
             count: 0,
             sessions: 0,
             arrivals: 0,
@@ -352,7 +350,7 @@ impl HdfsClient {
         };
         let directory = path_of(op_id(ctx.me().0, 0)).directory;
         let last = entries.last().map(|entry| entry.0).filter(|_| more);
-        let found: BTreeMap<u64, FileStatus> = entries.into_iter().collect();
+        let found: OrdMap<u64, FileStatus> = entries.into_iter().collect();
         let through = last.unwrap_or(path_of(OpId(u64::MAX)).name);
         let read = super::api::client_namenode::FilePath { directory, name: through };
         let is_there = |op: OpId| {

@@ -163,7 +163,7 @@ impl OpSet {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::collections::BTreeSet;
+    use crate::collections::OrdSet;
 
     #[test]
     fn an_operation_and_its_path_name_each_other() {
@@ -197,7 +197,7 @@ mod tests {
                 set.insert(OpId(op));
             }
             assert_eq!(set.len(), ops.len() as u64);
-            let taken: BTreeSet<u64> = set.take_through(OpId(cut)).iter().map(|op| op.0).collect();
+            let taken: OrdSet<u64> = set.take_through(OpId(cut)).iter().map(|op| op.0).collect();
             assert_eq!(taken, ops.range(..=cut).copied().collect());
             assert_eq!(set.len(), ops.range(cut + 1..).count() as u64);
             assert_eq!(set.take_through(OpId(60)).len(), ops.range(cut + 1..).count());

@@ -5,12 +5,11 @@
 //! Never here: who brings them back (`restore`, `distcp`).
 //! Modelled on: an operator who tries `hdfs dfs -test -e` now and then.
 
-use std::collections::BTreeSet;
-
 use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath};
 use super::streams::DfsClient;
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::Failure;
+use crate::collections::OrdSet;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::{Monotonic, SimDuration};
@@ -24,7 +23,7 @@ pub(super) struct Damage {
     service: ServiceName,
     since: Monotonic,
     /// The oldest is looked for: what a copy lacks is the newest.
-    missing: BTreeSet<FilePath>,
+    missing: OrdSet<FilePath>,
     looks: Option<(CallId, FilePath)>,
     has_found: bool,
     was_repaired: bool,
@@ -37,7 +36,7 @@ impl Damage {
     /// It is done now, to these; behind one that nobody has repaired it goes on.
     pub(super) fn new(
         service: ServiceName,
-        (missing, earlier): (BTreeSet<FilePath>, Option<Damage>),
+        (missing, earlier): (OrdSet<FilePath>, Option<Damage>),
         ctx: &mut Ctx<'_>,
     ) -> Damage {
         let open = earlier.filter(|earlier| !earlier.was_repaired);
@@ -51,7 +50,7 @@ impl Damage {
     /// A restore is over, and has not found these. A later one that brings nothing repairs nothing.
     pub(super) fn restored(
         &mut self,
-        (has_brought, missing): (bool, BTreeSet<FilePath>),
+        (has_brought, missing): (bool, OrdSet<FilePath>),
         ctx: &mut Ctx<'_>,
     ) {
         let is_news = has_brought

@@ -7,13 +7,14 @@
 //! Left out: renames as such, `-rdiff` after a failed run: what is there already is skipped. Files
 //! are written in their place (`-direct`). One job stands for one of each directory.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath, FileStatus};
 use super::api::copy_job::{CopyJob, JOB_PORT, JobMessage};
 use super::streams::{DfsClient, Ended, Found};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::Failure;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::{Config, key_table};
 use crate::engine::ctx::Ctx;
 use crate::engine::dice;
@@ -108,7 +109,7 @@ const COMMON: FileName = FileName("distcp-snapshot", 0);
 
 /// Its number, and the directories in which nothing is deleted.
 #[derive(Clone, Debug)]
-struct Common(u64, BTreeSet<u64>);
+struct Common(u64, OrdSet<u64>);
 
 impl Record for Common {
     fn bytes(&self) -> u32 {
@@ -176,11 +177,11 @@ pub struct DistCp {
     count: u64,
     maps: Vec<Option<Map>>,
     /// What runs have copied, or begun to, since the last common snapshot.
-    own: BTreeSet<FilePath>,
+    own: OrdSet<FilePath>,
     /// Directories of the copy to which somebody else has written since.
-    others: BTreeSet<u64>,
+    others: OrdSet<u64>,
     /// And ever. Nothing is deleted there: it would be the echo of their own deletion.
-    theirs: BTreeSet<u64>,
+    theirs: OrdSet<u64>,
     left_alone: u64,
     failed: bool,
     /// Who has asked for a run (an operator does not wait), and whether it has begun.
@@ -204,9 +205,9 @@ impl DistCp {
             changed: VecDeque::new(),
             count: 0,
             maps: vec![None; maps.clamp(1, 1_000)],
-            own: BTreeSet::new(),
-            others: BTreeSet::new(),
-            theirs: BTreeSet::new(),
+            own: OrdSet::new(),
+            others: OrdSet::new(),
+            theirs: OrdSet::new(),
             left_alone: 0,
             failed: false,
             asked: Vec::new(),
@@ -308,7 +309,7 @@ impl DistCp {
                 Ok(ClientResponse::Difference(Some(changed))) => {
                     let others = changed.iter().filter(|one| is_copied(one));
                     // What is as the source has it was copied, if by a run that died over it.
-                    let wanted: BTreeMap<_, _> = self.changed.iter().copied().collect();
+                    let wanted: OrdMap<_, _> = self.changed.iter().copied().collect();
                     let others = others.filter(|(path, now)| {
                         !self.own.contains(path) && wanted.get(path) != Some(now)
                     });

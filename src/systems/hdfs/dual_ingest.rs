@@ -6,13 +6,14 @@
 //! two databases that both take writes, whose counters meet.
 //! Left out: a writer that dies has its queue in memory.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath};
 use super::restore::File;
 use super::streams::{DfsClient, Found};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::Failure;
+use crate::collections::OrdMap;
 use crate::engine::config::key_table;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
@@ -115,7 +116,7 @@ pub struct DualIngest {
     /// The last number that it has tried.
     last: u64,
     /// Files with a number for a name.
-    numbered: BTreeMap<OpId, File>,
+    numbered: OrdMap<OpId, File>,
     queue: VecDeque<(OpId, File)>,
     step: Option<Step>,
     looks: u32,
@@ -138,7 +139,7 @@ impl DualIngest {
             service,
             names,
             last: 0,
-            numbered: BTreeMap::new(),
+            numbered: OrdMap::new(),
             queue: VecDeque::new(),
             step: None,
             looks: 0,

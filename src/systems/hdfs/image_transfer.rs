@@ -4,9 +4,9 @@
 //! Never here: what is done with an image; who may take one.
 //! Modelled on: Hadoop `TransferFsImage.getFileClient`, `ImageServlet.doGet` (3.4.1).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::flow::FlowProgress;
 use crate::engine::id::{FlowId, ProcessId};
@@ -250,7 +250,7 @@ struct Body {
 /// Bodies on their way out.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Bodies {
-    flowing: BTreeMap<FlowId, Body>,
+    flowing: OrdMap<FlowId, Body>,
 }
 
 impl Bodies {
@@ -317,7 +317,7 @@ impl Bodies {
 /// What a Secondary NameNode or a backup serves: its newest image.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shelf {
-    connections: BTreeMap<Conn, ProcessId>,
+    connections: OrdMap<Conn, ProcessId>,
     pub(crate) bodies: Bodies,
 }
 

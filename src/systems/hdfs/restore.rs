@@ -4,12 +4,13 @@
 //! Never here: other sites (`distcp`); which files there should be (`file_client`).
 //! Modelled on: `hdfs dfs -mv` out of `.Trash`, `hdfs dfs -cp -t 10` out of `.snapshot` (3.4.1).
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath};
 use super::streams::{DfsClient, Found};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::Failure;
+use crate::collections::OrdSet;
 use crate::engine::ctx::Ctx;
 use crate::history::{ContentHash, Fact};
 use crate::systems::NoteSpec;
@@ -50,7 +51,7 @@ pub(super) struct Restore {
     /// From the trash, from snapshots, from neither.
     counts: [u64; 3],
     /// The latter.
-    missing: BTreeSet<FilePath>,
+    missing: OrdSet<FilePath>,
 }
 
 impl Restore {
@@ -65,7 +66,7 @@ impl Restore {
     }
 
     /// Whether it has brought anything back, and the files that it has found nowhere.
-    pub(super) fn into_outcome(self) -> (bool, BTreeSet<FilePath>) {
+    pub(super) fn into_outcome(self) -> (bool, OrdSet<FilePath>) {
         let [trash, snapshots, _] = self.counts;
         (0 < trash + snapshots, self.missing)
     }

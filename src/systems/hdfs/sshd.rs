@@ -5,9 +5,8 @@
 //! Modelled on: OpenSSH as `SshFenceByTcpPort` uses it; `fuser -v -k -n tcp`, `nc -z`.
 //! Left out: key exchange round by round, host keys, limits on sessions.
 
-use std::collections::BTreeMap;
-
 use super::keys;
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag};
@@ -85,14 +84,14 @@ pub struct Sshd {
     /// Of logging in and of each command.
     span: SimDuration,
     count: u64,
-    running: BTreeMap<u64, (Conn, SshMessage)>,
+    running: OrdMap<u64, (Conn, SshMessage)>,
 }
 
 impl Sshd {
     /// A daemon listening on `port`.
     pub fn new(config: &Config, port: Port) -> Sshd {
         let span = config.get(keys::HADR_FENCING_COMMAND_SPAN);
-        Sshd { port, span, count: 0, running: BTreeMap::new() }
+        Sshd { port, span, count: 0, running: OrdMap::new() }
     }
 
     fn answer(asked: SshMessage, ctx: &mut Ctx<'_>) -> Option<SshMessage> {

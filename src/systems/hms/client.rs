@@ -4,12 +4,11 @@
 //! Never here: time-outs and repeated calls (`clients::metastore`).
 //! Modelled on: the Metastore calibration's clients: each thread has a `RetryingMetaStoreClient`.
 
-use std::collections::BTreeSet;
-
 use super::api::{
     AUDIT_ENDED, HmsClientAdmin, HmsClientCommand, HmsRequest, HmsResponse, TableName,
 };
 use crate::clients::metastore::{Called, MetaStoreClient};
+use crate::collections::OrdSet;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
@@ -109,16 +108,16 @@ pub struct TableClient<C> {
     service: ServiceName,
     operations: Operations,
     threads: Vec<Thread<C>>,
-    acknowledged: BTreeSet<u32>,
+    acknowledged: OrdSet<u32>,
     watched: Option<Watched>,
     /// An audit begins when a thread is free, and gives up if none is by then.
     audit: Option<Timer>,
     absent: u64,
     present: u64,
     /// All that the audit has met.
-    tables: BTreeSet<u32>,
+    tables: OrdSet<u32>,
     /// And those that have their event; none: not read yet.
-    events: Option<BTreeSet<u32>>,
+    events: Option<OrdSet<u32>>,
     /// Where the page that it reads begins.
     page: u64,
     /// Pages that it has not believed.
@@ -142,12 +141,12 @@ impl<C: TableCalls> TableClient<C> {
             service,
             operations,
             threads: threads.collect(),
-            acknowledged: BTreeSet::new(),
+            acknowledged: OrdSet::new(),
             watched: None,
             audit: None,
             absent: 0,
             present: 0,
-            tables: BTreeSet::new(),
+            tables: OrdSet::new(),
             events: None,
             page: 0,
             doubts: 0,
@@ -326,7 +325,7 @@ impl<C: TableCalls> TableClient<C> {
         match last {
             Some(last) => self.read_page(u64::from(last) + 1, ctx),
             None if C::TELLS_EVENTS => {
-                self.events = Some(BTreeSet::new());
+                self.events = Some(OrdSet::new());
                 self.read_page(0, ctx);
             }
             None => self.end_audit(ctx),

@@ -4,12 +4,11 @@
 //! Never here: pools, time-outs, a wire.
 //! Modelled on: TLC's breadth; InnoDB at READ COMMITTED, and a store that commits each row.
 
-use std::collections::BTreeMap;
-
 use super::api::{HmsRequest, HmsResponse, TableName};
 use super::bugs::{BUGS, Rules};
 use super::script::{self, Next};
 use crate::clients::jdbc::wire::{Reply, Row, SqlError, Statement};
+use crate::collections::OrdMap;
 use crate::protocols::with_planted;
 
 /// A call at a Metastore.
@@ -37,7 +36,7 @@ impl Call {
 struct Store {
     has_transactions: bool,
     rules: Rules,
-    rows: BTreeMap<Row, u64>,
+    rows: OrdMap<Row, u64>,
     calls: [Call; 2],
     crashed: bool,
 }
@@ -162,7 +161,7 @@ impl Store {
 /// Two calls for these tables; the Metastore of the first may die.
 fn explore(tables: [u32; 2], has_transactions: bool, rules: Rules) -> Left {
     let calls = [Call::new(tables[0], true), Call::new(tables[1], false)];
-    let rows = BTreeMap::new();
+    let rows = OrdMap::new();
     let mut left = Left::default();
     Store { has_transactions, rules, rows, calls, crashed: false }.explore(&mut left);
     assert!(20 < left.orders, "{left:?}");

@@ -4,7 +4,7 @@
 //! Never here: which statements a call has (`script`), the pool (`clients::jdbc`), who called.
 //! Modelled on: Hive 4.0.1 `RetryingHMSHandler`, `HMSHandler`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::api::{HmsRequest, HmsResponse};
@@ -14,6 +14,7 @@ use super::script::{self, Next};
 use crate::clients::jdbc::driver::Driver;
 use crate::clients::jdbc::wire::{MySql, Packet, Reply, Statement};
 use crate::clients::jdbc::{Lent, Pool, PoolOptions, Ticket};
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -96,7 +97,7 @@ struct Worker<W> {
 pub(super) struct Handler<W> {
     options: Arc<HmsOptions>,
     pool: Pool,
-    workers: BTreeMap<Ticket, Worker<W>>,
+    workers: OrdMap<Ticket, Worker<W>>,
     last: u64,
     answered: VecDeque<(W, HmsResponse)>,
 }
@@ -109,7 +110,7 @@ impl<W> Handler<W> {
         Handler {
             pool: Pool::new(options.pool.clone()),
             options,
-            workers: BTreeMap::new(),
+            workers: OrdMap::new(),
             last: 0,
             answered: VecDeque::new(),
         }

@@ -178,14 +178,13 @@ fn on_open(request: TxnRequest, (txn, lock): (u64, u64)) -> Next {
 mod tests {
     #![expect(clippy::wildcard_enum_match_arm, reason = "a test names what it is about")]
 
-    use std::collections::{BTreeMap, BTreeSet};
-
     use super::*;
+    use crate::collections::{OrdMap, OrdSet};
 
     const TABLE: TableName = TableName { database: TableName::STOCK, table: 3 };
 
     /// The database: each call is a transaction, and each stamp is as old as somebody wants.
-    type Rows = BTreeMap<Row, u64>;
+    type Rows = OrdMap<Row, u64>;
 
     fn execute(rows: &mut Rows, asked: Statement) -> Reply {
         let of = |rows: &Rows, table| {
@@ -282,7 +281,7 @@ mod tests {
             }
         }
 
-        fn explore(&self, ends: &mut BTreeSet<[bool; 2]>) {
+        fn explore(&self, ends: &mut OrdSet<[bool; 2]>) {
             for who in 0..2 {
                 let mut next = self.clone();
                 next.step(who);
@@ -307,7 +306,7 @@ mod tests {
     #[test]
     fn of_two_statements_that_have_a_table_at_once_one_is_not_committed() {
         let (rows, writers) = (Rows::new(), [Writer::Begins; 2]);
-        let mut ends = BTreeSet::new();
+        let mut ends = OrdSet::new();
         World { rows, writers, last: None, silences: 2 }.explore(&mut ends);
         assert_eq!(ends.len(), 4, "{ends:?}");
     }

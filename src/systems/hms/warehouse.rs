@@ -6,9 +6,8 @@
 //! Left out: one directory stands for all, so that only the first is an edit. Upstream the thread
 //! holds a connection to the database meanwhile.
 
-use std::collections::BTreeMap;
-
 use crate::clients::hadoop_ipc::CallId;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::history::ContentHash;
 use crate::systems::hdfs::api::client_namenode::{ClientRequest, FilePath};
@@ -23,12 +22,12 @@ pub(super) struct Warehouse<C> {
     pub(super) hdfs: DfsClient,
     /// `TUGIBasedProcessor` closes a user's file systems after each call.
     forgets: bool,
-    waiting: BTreeMap<CallId, C>,
+    waiting: OrdMap<CallId, C>,
 }
 
 impl<C> Warehouse<C> {
     pub(super) const fn new(hdfs: DfsClient, forgets: bool) -> Warehouse<C> {
-        Warehouse { hdfs, forgets, waiting: BTreeMap::new() }
+        Warehouse { hdfs, forgets, waiting: OrdMap::new() }
     }
 
     pub(super) fn mkdirs(&mut self, call: C, ctx: &mut Ctx<'_>) {

@@ -9,10 +9,11 @@
 //! Modelled on: Impala `admission-controller.cc`, the default pool of `request-pool-service.cc`.
 //! Left out: memory, slots, quotas of users, other pools, `admissiond`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::Load;
 use super::keys;
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
@@ -113,7 +114,7 @@ impl<Q> Admission<Q> {
     }
 
     /// `UpdatePoolStats`: what the topic says of the others.
-    pub(super) fn hear(&mut self, loads: &BTreeMap<ProcessId, Load>, me: ProcessId) {
+    pub(super) fn hear(&mut self, loads: &OrdMap<ProcessId, Load>, me: ProcessId) {
         let others = || loads.iter().filter(|(who, _)| **who != me).map(|(_, load)| load);
         self.others = Load {
             running: others().map(|load| load.running).sum(),
@@ -155,12 +156,12 @@ mod tests {
     fn two_coordinators_that_have_not_heard_of_each_other_admit_twice_as_many() {
         let (mut one, mut two) = (pool("4", "200"), pool("4", "200"));
         assert_eq!([admitted(&mut one, 6), admitted(&mut two, 6)], [4, 4]);
-        let loads = BTreeMap::from([(ONE, one.publish().unwrap()), (TWO, two.publish().unwrap())]);
+        let loads = OrdMap::from([(ONE, one.publish().unwrap()), (TWO, two.publish().unwrap())]);
         one.hear(&loads, ONE);
         // Eight run. Those of the first one end, and still there are four.
         (0..4).for_each(|_| one.release());
         assert!(one.dequeue().is_empty());
-        one.hear(&BTreeMap::from([(TWO, Load { running: 0, queued: 2 })]), ONE);
+        one.hear(&OrdMap::from([(TWO, Load { running: 0, queued: 2 })]), ONE);
         assert_eq!(one.dequeue(), [4, 5]); // half of all that wait: half of what is free
     }
 

@@ -5,9 +5,9 @@
 //! Modelled on: `StatestoreService.thrift`, `control_service.proto`, `data_stream_service.proto`,
 //! HiveServer2's protocol.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Interface, Port, Turn};
 use crate::history::NoteName;
@@ -159,9 +159,9 @@ pub enum SubscriberMessage {
         /// Whom it is for.
         registration: Registration,
         /// All members.
-        members: Arc<BTreeSet<ProcessId>>,
+        members: Arc<OrdSet<ProcessId>>,
         /// What their coordinators have to do, if their number is limited.
-        loads: Arc<BTreeMap<ProcessId, Load>>,
+        loads: Arc<OrdMap<ProcessId, Load>>,
         /// It follows an earlier update, and is no beginning.
         is_delta: bool,
     },

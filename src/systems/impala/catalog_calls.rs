@@ -7,11 +7,12 @@
 //! IMPALA-14228.
 //! Left out: the shorter time-out of calls that load no table, and their own connections.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService};
 use super::call::{Called, Caller};
 use super::files::Asked;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
@@ -51,7 +52,7 @@ pub(super) struct CatalogCalls {
     pause: SimDuration,
     /// How long an attempt may take.
     limit: SimDuration,
-    under_way: BTreeMap<u64, Call>,
+    under_way: OrdMap<u64, Call>,
     /// The oldest first. Nobody closes one because its catalogd is no longer active.
     idle: Vec<(ProcessId, Conn)>,
     last: u64,
@@ -64,7 +65,7 @@ impl CatalogCalls {
             attempts,
             pause,
             limit,
-            under_way: BTreeMap::new(),
+            under_way: OrdMap::new(),
             idle: Vec::new(),
             last: 0,
             ended: VecDeque::new(),

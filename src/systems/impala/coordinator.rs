@@ -6,14 +6,13 @@
 //! CancelQueriesOnFailedBackends`.
 //! Left out: reports of fragments that are still at work; a client that waits to close its query.
 
-use std::collections::BTreeMap;
-
 use super::admission::{Admission, Decision};
 use super::api::{ControlMessage, Ending, ImpalaHiveServer2, Load, QueryId, Sql};
 use super::files::{Asked, Insert};
 use super::links::Peers;
 use super::membership::Membership;
 use super::system::{BLACKLISTED, BLACKLISTS, CANCELLED};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Tag, Timer};
@@ -41,7 +40,7 @@ pub(super) struct Query {
     asked: Asked,
     /// What becomes of its rows; none: the client gets them.
     insert: Option<(TableName, u64)>,
-    executors: BTreeMap<ProcessId, Stage>,
+    executors: OrdMap<ProcessId, Stage>,
     began: Monotonic,
     /// Until all executors have taken their fragments.
     limit: Timer,
@@ -71,7 +70,7 @@ pub(super) struct Coordinator {
     silence_max: SimDuration,
     /// None: any number of queries may run.
     admission: Option<Admission<Query>>,
-    queries: BTreeMap<QueryId, Query>,
+    queries: OrdMap<QueryId, Query>,
     last: u64,
 }
 
@@ -82,7 +81,7 @@ impl Coordinator {
         silence_max: SimDuration,
         admission: Option<Admission<Query>>,
     ) -> Coordinator {
-        Coordinator { retries, exec_max, silence_max, admission, queries: BTreeMap::new(), last: 0 }
+        Coordinator { retries, exec_max, silence_max, admission, queries: OrdMap::new(), last: 0 }
     }
 
     /// `GetMaxReportRetryMs`, checked ten times as often: an executor that was cut off while it had
@@ -114,7 +113,7 @@ impl Coordinator {
         let query = Query {
             asked,
             insert,
-            executors: BTreeMap::new(),
+            executors: OrdMap::new(),
             began: ctx.now().monotonic,
             limit: Timer::NONE,
             is_last: !self.retries || insert.is_some(),
@@ -151,11 +150,7 @@ impl Coordinator {
     }
 
     /// What the topic says of the others' load. Gives the own one if they have to be told.
-    pub(super) fn hear(
-        &mut self,
-        loads: &BTreeMap<ProcessId, Load>,
-        me: ProcessId,
-    ) -> Option<Load> {
+    pub(super) fn hear(&mut self, loads: &OrdMap<ProcessId, Load>, me: ProcessId) -> Option<Load> {
         let admission = self.admission.as_mut()?;
         admission.hear(loads, me);
         admission.publish()

@@ -5,8 +5,6 @@
 //! Modelled on: Impala `impala-server.cc`, `exec-env.cc`.
 //! Left out: daemons that only coordinate or only execute; graceful shutdown.
 
-use std::collections::BTreeMap;
-
 use super::admission::Admission;
 use super::api::{
     CatalogMessage, ControlMessage, ControlService, HS2_PORT, ImpalaAdmin, ImpalaCommand,
@@ -22,6 +20,7 @@ use super::keys;
 use super::links::{Came, Links, Peers};
 use super::membership::Membership;
 use super::subscriber::{Subscriber, Update};
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -52,7 +51,7 @@ pub(super) struct Impalad {
     catalog: Option<Catalog>,
     files: Files,
     /// Who has connected, and to which port.
-    inbound: BTreeMap<Conn, ProcessId>,
+    inbound: OrdMap<Conn, ProcessId>,
     has_grace: bool,
     /// `AreServicesReady`: it knows of a catalogd, and may become a member.
     is_ready: bool,
@@ -94,7 +93,7 @@ impl Impalad {
             ),
             catalog: Some(Catalog::read(config)),
             files: Files::new(hdfs),
-            inbound: BTreeMap::new(),
+            inbound: OrdMap::new(),
             has_grace: rules.has_grace,
             is_ready: false,
             is_open: false,

@@ -5,11 +5,12 @@
 //! Modelled on: Impala `fragment-instance-state.cc`, `krpc-data-stream-sender.cc`. Each fragment
 //! passes its rows on to one other, not to all.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::{ControlMessage, Ending, QueryId};
 use super::links::Links;
 use super::membership::Membership;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
@@ -52,19 +53,14 @@ pub(super) enum Wish {
 #[derive(Clone, Debug)]
 pub(super) struct Executor {
     work: SimDuration,
-    fragments: BTreeMap<QueryId, Fragment>,
-    early: BTreeSet<QueryId>,
+    fragments: OrdMap<QueryId, Fragment>,
+    early: OrdSet<QueryId>,
     wishes: VecDeque<Wish>,
 }
 
 impl Executor {
     pub(super) const fn new(work: SimDuration) -> Executor {
-        Executor {
-            work,
-            fragments: BTreeMap::new(),
-            early: BTreeSet::new(),
-            wishes: VecDeque::new(),
-        }
+        Executor { work, fragments: OrdMap::new(), early: OrdSet::new(), wishes: VecDeque::new() }
     }
 
     pub(super) fn execute(
@@ -201,7 +197,7 @@ impl Executor {
     }
 
     /// The same, where a coordinator may be a member that this daemon has not heard of yet.
-    pub(super) fn on_gone(&mut self, gone: &BTreeSet<ProcessId>) {
+    pub(super) fn on_gone(&mut self, gone: &OrdSet<ProcessId>) {
         self.fragments.retain(|_, fragment| !gone.contains(&fragment.coordinator));
     }
 

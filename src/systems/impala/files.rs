@@ -7,12 +7,13 @@
 //! `hdfs-table-sink.cc`, `Coordinator::FinalizeHdfsInsert`. A daemon scans files that it has
 //! written itself when it started; without DataNodes there are none, and files have no data.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::{ImpalaHiveServer2, QueryId, Sql};
 use super::read_back::{LOOK_AGAIN, ReadBack};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::Failure;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{self, below};
 use crate::engine::id::ProcessId;
@@ -73,7 +74,7 @@ pub(super) struct Files {
     has_datanodes: bool,
     /// How many files there are to scan.
     prepared: u64,
-    calls: BTreeMap<CallId, Purpose>,
+    calls: OrdMap<CallId, Purpose>,
     /// Who writes; whoever has another stream reads.
     writing: Vec<QueryId>,
     read_back: ReadBack,
@@ -96,7 +97,7 @@ impl Files {
             hdfs: hdfs.map(|(client, _)| client.with_handles()),
             has_datanodes,
             prepared: 0,
-            calls: BTreeMap::new(),
+            calls: OrdMap::new(),
             writing: Vec::new(),
             read_back: ReadBack::default(),
             done: VecDeque::new(),

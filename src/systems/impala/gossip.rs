@@ -5,12 +5,12 @@
 //! Modelled on: no release of Impala does this. hashicorp/memberlist's packets are UDP: here a
 //! connection that has not brought an answer in time is dropped, and what it held is lost.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::api::{GOSSIP_PORT, GossipMessage, GossipService};
 use super::keys;
 use super::system::{GOSSIPED, MISSES};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{self, Purpose};
@@ -38,12 +38,12 @@ enum Settings {
 
 #[derive(Clone, Debug)]
 enum Detector {
-    Swim(Swim),
+    Swim(Box<Swim>),
     Phi(Phi),
 }
 
 /// All who live, and who does no more.
-pub(super) type Change = (Arc<BTreeSet<ProcessId>>, BTreeSet<ProcessId>);
+pub(super) type Change = (Arc<OrdSet<ProcessId>>, OrdSet<ProcessId>);
 
 /// The way to another member.
 #[derive(Clone, Debug)]
@@ -61,11 +61,11 @@ pub(super) struct Gossip {
     settings: Settings,
     others: Vec<ProcessId>,
     detector: Option<Detector>,
-    links: BTreeMap<ProcessId, Link>,
-    inbound: BTreeMap<Conn, ProcessId>,
+    links: OrdMap<ProcessId, Link>,
+    inbound: OrdMap<Conn, ProcessId>,
     draws: u64,
     timer: Timer,
-    live: BTreeMap<ProcessId, u64>,
+    live: OrdMap<ProcessId, u64>,
 }
 
 impl Gossip {
@@ -90,11 +90,11 @@ impl Gossip {
             settings,
             others,
             detector: None,
-            links: BTreeMap::new(),
-            inbound: BTreeMap::new(),
+            links: OrdMap::new(),
+            inbound: OrdMap::new(),
             draws: 0,
             timer: Timer::NONE,
-            live: BTreeMap::new(),
+            live: OrdMap::new(),
         }))
     }
 
@@ -104,10 +104,11 @@ impl Gossip {
         let Gossip { settings, others, draws, .. } = self;
         self.detector = Some(match settings {
             Settings::Swim(settings) => {
-                Detector::Swim(Swim::new(me, *settings, others, now, &mut draw(draws, ctx)))
+                let swim = Swim::new(me, *settings, others, now, &mut draw(draws, ctx));
+                Detector::Swim(Box::new(swim))
             }
             Settings::Phi(settings) => {
-                let seeds = others.iter().copied().chain([me.0]).collect::<BTreeSet<_>>();
+                let seeds = others.iter().copied().chain([me.0]).collect::<OrdSet<_>>();
                 let seeds: Vec<ProcessId> = seeds.into_iter().take(SEEDS).collect();
                 Detector::Phi(Phi::new(me, *settings, &seeds, now))
             }
@@ -255,7 +256,7 @@ impl Gossip {
     /// The lists that are new since the last call, and who is gone: whoever has begun another life
     /// was gone in between.
     pub(super) fn changes(&mut self, ctx: &mut Ctx<'_>) -> Vec<Change> {
-        let live: BTreeMap<ProcessId, u64> = match &self.detector {
+        let live: OrdMap<ProcessId, u64> = match &self.detector {
             Some(Detector::Swim(swim)) => swim.live(),
             Some(Detector::Phi(phi)) => phi.live(),
             None => return Vec::new(),
@@ -267,16 +268,15 @@ impl Gossip {
         }
         let was = std::mem::replace(&mut self.live, live);
         let stayed = |(member, life): &(&ProcessId, &u64)| self.live.get(member) == Some(life);
-        let stayed: BTreeSet<ProcessId> = was.iter().filter(stayed).map(|(one, _)| *one).collect();
-        let gone: BTreeSet<ProcessId> =
-            was.into_keys().filter(|one| !stayed.contains(one)).collect();
+        let stayed: OrdSet<ProcessId> = was.iter().filter(stayed).map(|(one, _)| *one).collect();
+        let gone: OrdSet<ProcessId> = was.into_keys().filter(|one| !stayed.contains(one)).collect();
         for gone in &gone {
             ctx.mark(GOSSIPED.mark());
             let fields = [u64::from(gone.0), 0, 0, 0];
             ctx.note(Fact::Noted { name: MISSES.note(), fields });
         }
         let live = self.live.keys().copied().collect();
-        vec![(Arc::new(stayed), gone), (Arc::new(live), BTreeSet::new())]
+        vec![(Arc::new(stayed), gone), (Arc::new(live), OrdSet::new())]
     }
 
     pub(super) const fn tag_name(tag: Tag) -> Option<&'static str> {

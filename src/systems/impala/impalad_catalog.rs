@@ -9,11 +9,12 @@
 //! `use_local_catalog`, stock up to 4.5.
 //! Left out: the time that large topics take; a statement's wait for the topic of a new catalogd.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::{CatalogMessage, Delta, Known};
 use super::catalog::{Catalogd, Needs, Planned};
 use super::catalog_calls::For;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Tag, Timer};
 use crate::engine::time::SimDuration;
@@ -38,10 +39,10 @@ struct Waiting {
 pub(super) struct ImpaladCatalog {
     reset: u64,
     /// Stock tables are known by name without being here.
-    tables: BTreeMap<TableName, Known>,
+    tables: OrdMap<TableName, Known>,
     /// Own tables, made under a reset whose topic is still to come.
     early: Vec<(u64, TableName)>,
-    waiting: BTreeMap<u64, Waiting>,
+    waiting: OrdMap<u64, Waiting>,
     last: u64,
     planned: VecDeque<Planned>,
 }

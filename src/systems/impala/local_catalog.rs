@@ -7,13 +7,14 @@
 //! `use_local_catalog`, stock since 5.0.
 //! Left out: the size of the cache; partitions, which are fetched one by one.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::{CatalogMessage, Delta, Statement};
 use super::catalog::{Catalogd, Needs, Planned};
 use super::catalog_calls::For;
 use super::files::Asked;
 use super::table_names::TableNames;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::{Monotonic, SimDuration};
@@ -72,10 +73,10 @@ pub(super) struct LocalCatalog {
     attempts: u64,
     /// Since which reset the catalogd knows what is kept here.
     reset: u64,
-    names: BTreeMap<u32, Kept<Option<TableNames>>>,
-    tables: BTreeMap<TableName, Kept<u64>>,
-    fetches: BTreeMap<u64, Fetch>,
-    paused: BTreeMap<u64, Plan>,
+    names: OrdMap<u32, Kept<Option<TableNames>>>,
+    tables: OrdMap<TableName, Kept<u64>>,
+    fetches: OrdMap<u64, Fetch>,
+    paused: OrdMap<u64, Plan>,
     last: u64,
     planned: VecDeque<Planned>,
 }
@@ -86,10 +87,10 @@ impl LocalCatalog {
             expiration,
             attempts,
             reset: 0,
-            names: BTreeMap::new(),
-            tables: BTreeMap::new(),
-            fetches: BTreeMap::new(),
-            paused: BTreeMap::new(),
+            names: OrdMap::new(),
+            tables: OrdMap::new(),
+            fetches: OrdMap::new(),
+            paused: OrdMap::new(),
             last: 0,
             planned: VecDeque::new(),
         }

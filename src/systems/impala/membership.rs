@@ -4,9 +4,9 @@
 //! Never here: how the list comes (`subscriber`).
 //! Modelled on: Impala `cluster-membership-mgr.cc`, `executor-blacklist.cc`.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 
@@ -24,8 +24,8 @@ struct Listed {
 /// `ClusterMembershipMgr::Snapshot`
 #[derive(Clone, Debug, Default)]
 struct Snapshot {
-    members: Arc<BTreeSet<ProcessId>>,
-    blacklist: BTreeMap<ProcessId, Listed>,
+    members: Arc<OrdSet<ProcessId>>,
+    blacklist: OrdMap<ProcessId, Listed>,
 }
 
 /// What a daemon knows of the others.
@@ -50,13 +50,13 @@ impl Membership {
     /// The statestore tells the list. Gives whether this daemon has to publish itself.
     pub(super) fn update(
         &mut self,
-        members: Arc<BTreeSet<ProcessId>>,
+        members: Arc<OrdSet<ProcessId>>,
         is_delta: bool,
         in_grace: bool,
     ) -> bool {
         let publishes = !members.contains(&self.me);
         let base = self.recovering.take().unwrap_or_else(|| self.current.clone());
-        let mut blacklist = if is_delta { base.blacklist } else { BTreeMap::new() };
+        let mut blacklist = if is_delta { base.blacklist } else { OrdMap::new() };
         blacklist.retain(|listed, _| members.contains(listed));
         let new = Snapshot { members, blacklist };
         if in_grace {
@@ -126,8 +126,8 @@ mod tests {
         Monotonic::from_nanos(secs * 1_000_000_000)
     }
 
-    fn both() -> Arc<BTreeSet<ProcessId>> {
-        Arc::new(BTreeSet::from([ME, OTHER]))
+    fn both() -> Arc<OrdSet<ProcessId>> {
+        Arc::new(OrdSet::from([ME, OTHER]))
     }
 
     fn new() -> Membership {
@@ -164,7 +164,7 @@ mod tests {
     #[test]
     fn soon_after_a_return_of_the_statestore_nobody_is_missed_and_nobody_blacklisted() {
         let mut membership = new();
-        membership.update(Arc::new(BTreeSet::from([ME])), false, true);
+        membership.update(Arc::new(OrdSet::from([ME])), false, true);
         assert!(membership.has(OTHER));
         membership.blacklist(OTHER, at(5));
         assert_eq!(membership.executors(at(5)), [ME, OTHER]);

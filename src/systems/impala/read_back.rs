@@ -4,9 +4,8 @@
 //! Never here: what a missing file means for its insert (`inserts`).
 //! Modelled on: the audit of `hdfs::file_client`; a NameNode lists a file whose blocks are gone.
 
-use std::collections::BTreeMap;
-
 use super::files::{Asked, path_of};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::history::ContentHash;
@@ -37,7 +36,7 @@ struct Page {
 /// The pages that are being read, by their numbers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReadBack {
-    pages: BTreeMap<u64, Page>,
+    pages: OrdMap<u64, Page>,
     last: u64,
 }
 

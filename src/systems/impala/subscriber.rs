@@ -6,7 +6,6 @@
 //! Modelled on: Impala `be/src/statestore/statestore-subscriber.cc`; `GetProtocolVersion` and
 //! `RegisterSubscriber` are one call.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::api::{
@@ -16,6 +15,7 @@ use super::api::{
 use super::call::{Called, Caller};
 use super::keys;
 use super::topic::{Outbox, Topic};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
@@ -85,8 +85,8 @@ struct Stub {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Update {
     pub conn: Conn,
-    pub members: Arc<BTreeSet<ProcessId>>,
-    pub loads: Arc<BTreeMap<ProcessId, Load>>,
+    pub members: Arc<OrdSet<ProcessId>>,
+    pub loads: Arc<OrdMap<ProcessId, Load>>,
     pub is_delta: bool,
 }
 
@@ -109,7 +109,7 @@ pub(super) struct Subscriber {
     pub updated: Monotonic,
     /// What a coordinator has heard of the catalog, and not looked at yet.
     pub news: Option<Delta>,
-    inbound: BTreeSet<Conn>,
+    inbound: OrdSet<Conn>,
     /// Over what the list of members came last, and whether it has been told of a load since.
     asks: Option<(Conn, bool)>,
     /// Heartbeats that ask about a statestored whose lock is held.
@@ -144,7 +144,7 @@ impl Subscriber {
             everywhere: 0,
             updated: Monotonic::default(),
             news: None,
-            inbound: BTreeSet::new(),
+            inbound: OrdSet::new(),
             asks: None,
             waiting: Vec::new(),
         }

@@ -7,10 +7,11 @@
 //! Never here: what is said.
 //! Modelled on: Impala `ThreadPool<ScheduledSubscriberUpdate>`, `ClientCache`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::{SUBSCRIBER_PORT, StatestoreSubscriber, SubscriberMessage};
 use super::call::{Called, Caller};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
@@ -23,13 +24,13 @@ pub(super) struct Threads {
     timeout: SimDuration,
     /// The kind of its time-outs.
     over: u32,
-    callers: BTreeMap<u64, Caller<StatestoreSubscriber>>,
+    callers: OrdMap<u64, Caller<StatestoreSubscriber>>,
     due: VecDeque<u64>,
 }
 
 impl Threads {
     pub(super) const fn new(count: usize, timeout: SimDuration, over: u32) -> Threads {
-        Threads { count, timeout, over, callers: BTreeMap::new(), due: VecDeque::new() }
+        Threads { count, timeout, over, callers: OrdMap::new(), due: VecDeque::new() }
     }
 
     /// Somebody has to be called.

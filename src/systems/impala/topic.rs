@@ -7,8 +7,7 @@
 //! mode coordinators forget what is named; in the full one they keep what it is like.
 //! Left out: deletions, functions, privileges.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::systems::hms::api::TableName;
 
 /// What a catalogd knows of a table.
@@ -37,8 +36,8 @@ pub struct Delta {
 pub(super) struct Topic {
     reset: u64,
     last: u64,
-    versions: BTreeMap<u64, (TableName, Known)>,
-    tables: BTreeMap<TableName, u64>,
+    versions: OrdMap<u64, (TableName, Known)>,
+    tables: OrdMap<TableName, u64>,
 }
 
 impl Topic {

@@ -6,11 +6,10 @@
 //! Modelled on: `KuduBackup` with a diff scan, and `KuduRestore`, as a scheduler runs them.
 //! Left out: files between the two; deleted rows. What a diff scan would leave out travels.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::keys;
 use crate::clients::kudu::wire::{PAGE, Row, Tablet, TabletRequest, TabletResponse};
 use crate::clients::kudu::{Done, KuduClient, KuduClientOptions};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
@@ -57,12 +56,12 @@ pub(super) struct KuduBackup {
     target: KuduClient,
     began: Monotonic,
     /// Scans and writes under way, by their numbers; empty: no round is.
-    scans: BTreeMap<u64, Tablet>,
-    writes: BTreeSet<u64>,
+    scans: OrdMap<u64, Tablet>,
+    writes: OrdSet<u64>,
     starts: bool,
     found: Vec<(Tablet, Row)>,
     /// Keys that the copy has.
-    copied: BTreeSet<u64>,
+    copied: OrdSet<u64>,
     last: u64,
     count: u64,
     failed: bool,
@@ -85,11 +84,11 @@ impl KuduBackup {
             source: KuduClient::new(source),
             target: KuduClient::new(target),
             began: Monotonic::from_nanos(0),
-            scans: BTreeMap::new(),
-            writes: BTreeSet::new(),
+            scans: OrdMap::new(),
+            writes: OrdSet::new(),
             starts: false,
             found: Vec::new(),
-            copied: BTreeSet::new(),
+            copied: OrdSet::new(),
             last: 0,
             count: 0,
             failed: false,

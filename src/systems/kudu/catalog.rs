@@ -6,13 +6,13 @@
 //! Left out: tables that clients make and change: one is there from the beginning; tablets whose
 //! first replicas find no leader in time and are made anew.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::consensus::Consensus;
 use super::consensus_api::{Ask, CATALOG, Located, Op, Report};
 use super::system::{ADDS, EVICTS};
 use crate::clients::kudu::wire::Tablet;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{Purpose, below};
 use crate::engine::time::{Monotonic, SimDuration};
@@ -30,7 +30,7 @@ const TASK_MAX: SimDuration = SimDuration::from_secs(3_600);
 #[derive(Clone, Debug)]
 pub(super) struct CatalogOptions {
     /// All tablet servers, and their locations.
-    pub(super) tservers: BTreeMap<Server, u32>,
+    pub(super) tservers: OrdMap<Server, u32>,
     /// `tserver_unresponsive_timeout_ms`
     pub(super) silence_max: SimDuration,
     /// The tablets of the table, and the replicas of each.
@@ -54,20 +54,20 @@ struct Task {
 pub(super) struct Catalog {
     options: CatalogOptions,
     /// What is safe.
-    tablets: BTreeMap<Tablet, Arc<Located>>,
+    tablets: OrdMap<Tablet, Arc<Located>>,
     /// The same with what it has just written.
-    newest: BTreeMap<Tablet, Arc<Located>>,
+    newest: OrdMap<Tablet, Arc<Located>>,
     /// When it last heard each tablet server.
-    heard: BTreeMap<Server, Monotonic>,
+    heard: OrdMap<Server, Monotonic>,
     /// Until the tablet's leader reports again.
-    tasks: BTreeMap<Tablet, Task>,
+    tasks: OrdMap<Tablet, Task>,
     draws: u64,
 }
 
 impl Catalog {
     pub(super) fn new(options: CatalogOptions) -> Catalog {
-        let (tablets, newest, heard) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Catalog { options, tablets, newest, heard, tasks: BTreeMap::new(), draws: 0 }
+        let (tablets, newest, heard) = (OrdMap::new(), OrdMap::new(), OrdMap::new());
+        Catalog { options, tablets, newest, heard, tasks: OrdMap::new(), draws: 0 }
     }
 
     /// Each replica of a tablet, and whether it leads. Empty: nobody ever has.

@@ -4,11 +4,10 @@
 //! Never here: time-outs and repeated calls (`clients::kudu`).
 //! Modelled on: sessions that flush each row (`AUTO_FLUSH_SYNC`).
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::api::{AUDIT_ENDED, KuduClientAdmin, KuduClientCommand};
 use crate::clients::kudu::wire::{PAGE, Row, Tablet, TabletRequest, TabletResponse};
 use crate::clients::kudu::{Done, KuduClient};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::digest::hash;
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
@@ -30,8 +29,8 @@ pub(super) struct UpsertClient {
     /// Of the table.
     tablets: Tablet,
     /// Which thread writes what.
-    doing: BTreeMap<u64, (usize, Operation)>,
-    acknowledged: BTreeSet<OpId>,
+    doing: OrdMap<u64, (usize, Operation)>,
+    acknowledged: OrdSet<OpId>,
     /// Which tablet the audit reads, from which key; none: there is none.
     reads: Option<(Tablet, u64)>,
     /// Whose leader has taken a write of the audit. One that was deposed answers scans, but no
@@ -53,8 +52,8 @@ impl UpsertClient {
             operations,
             kudu,
             tablets,
-            doing: BTreeMap::new(),
-            acknowledged: BTreeSet::new(),
+            doing: OrdMap::new(),
+            acknowledged: OrdSet::new(),
             reads: None,
             believed: None,
             present: 0,

@@ -4,7 +4,7 @@
 //! Never here: what a log is kept for (`tserver`, `master`), any decision (`protocols::raft`).
 //! Modelled on: Kudu `consensus/log.cc`, `consensus_meta.cc`, `consensus_peers.cc`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::consensus_api::{Ask, CONSENSUS_PORT, ConsensusService, Copied, Op, Told};
@@ -12,11 +12,11 @@ use super::hosted::{Asker, Hosted, Stage};
 use super::keys;
 use crate::clients::krpc::{Calls, Ended, Krpc, Packet};
 use crate::clients::kudu::wire::Tablet;
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Tag};
-use crate::engine::small_map::SmallMap;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::ResourceName;
 use crate::protocols::raft::{
@@ -108,8 +108,8 @@ pub(super) struct Consensus {
     /// Of a master: tablets whose leader has not answered an order to change the group.
     pub(super) unchanged: Vec<Tablet>,
     calls: Calls<ConsensusService>,
-    asked: SmallMap<u32, Asked>,
-    pub(super) replicas: BTreeMap<Tablet, Hosted>,
+    asked: OrdMap<u32, Asked>,
+    pub(super) replicas: OrdMap<Tablet, Hosted>,
     /// Empty between two steps: room for what a replica asks.
     effects: Effects<Op>,
     pub(super) heard: VecDeque<(Tablet, Heard)>,
@@ -128,8 +128,8 @@ impl Consensus {
             unchanged: Vec::new(),
             options,
             calls: Calls::new(CALLS),
-            asked: SmallMap::new(),
-            replicas: BTreeMap::new(),
+            asked: OrdMap::new(),
+            replicas: OrdMap::new(),
             effects: Effects::new(),
             heard: VecDeque::new(),
             masters: VecDeque::new(),

@@ -5,7 +5,6 @@
 //! Modelled on: Kudu `tserver/heartbeater.cc`, a thread for each master.
 //! Left out: attempts that follow each other at once while the first three fail.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::consensus::{Consensus, server};
@@ -13,6 +12,7 @@ use super::consensus_api::{Ask, Located, Report};
 use super::hosted::Hosted;
 use super::tserver::{HEARTBEAT, TserverOptions};
 use crate::clients::kudu::wire::Tablet;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Tag, Timer};
@@ -23,14 +23,14 @@ struct Master {
     is_asked: bool,
     leads: bool,
     /// What it has not been told.
-    changed: BTreeSet<Tablet>,
+    changed: OrdSet<Tablet>,
 }
 
 /// Those to all masters.
 #[derive(Clone, Debug)]
 pub(super) struct Heartbeats {
     options: Arc<TserverOptions>,
-    masters: BTreeMap<ProcessId, Master>,
+    masters: OrdMap<ProcessId, Master>,
 }
 
 fn report(tablet: Tablet, Hosted { replica, .. }: &Hosted) -> Report {
@@ -44,7 +44,7 @@ fn report(tablet: Tablet, Hosted { replica, .. }: &Hosted) -> Report {
 impl Heartbeats {
     pub(super) fn new(options: Arc<TserverOptions>) -> Heartbeats {
         let master = |master: &ProcessId| {
-            let changed = BTreeSet::new();
+            let changed = OrdSet::new();
             (*master, Master { next: Timer::NONE, is_asked: false, leads: false, changed })
         };
         Heartbeats { masters: options.masters.iter().map(master).collect(), options }

@@ -6,7 +6,7 @@
 //! Modelled on: Kudu `tablet_bootstrap.cc`, `consensus/log.cc`, `consensus_meta.cc`.
 //! Left out: segments, and rows that were flushed: a start replays the whole log.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::consensus::{
     BEAT, ConsensusOptions, FLUSHED, Heard, LOGGED, PATIENCE, SAVED, WATCH, reply, server,
@@ -14,6 +14,7 @@ use super::consensus::{
 use super::consensus_api::{Copied, Op, Told};
 use super::system::{ELECTED, LEADING, LEADS};
 use crate::clients::kudu::wire::Tablet;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
@@ -92,7 +93,7 @@ pub(super) struct Hosted {
     pub(super) logging: VecDeque<OpId>,
     watch: Timer,
     patience: Timer,
-    beats: BTreeMap<Server, Timer>,
+    beats: OrdMap<Server, Timer>,
     draws: u64,
     /// The last term that it has led.
     leads_in: u64,
@@ -161,7 +162,7 @@ impl Hosted {
             watch: Timer::NONE,
             patience: Timer::NONE,
             leads_in: 0,
-            beats: BTreeMap::new(),
+            beats: OrdMap::new(),
             draws: u64::from(ctx.starts()) << 24,
         };
         hosted.tells_how_far(committed, ctx);

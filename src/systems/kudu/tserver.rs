@@ -6,7 +6,7 @@
 //! Left out: work on cores, compactions, the record of finished requests (an upsert that is done
 //! twice leaves the same row), clock errors, scans at a time.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::api::{TSERVER_PORT, TabletServerService};
@@ -17,6 +17,7 @@ use super::hosted::Asker;
 use super::system::LEADING;
 use crate::clients::krpc::{Krpc, Packet, take_call};
 use crate::clients::kudu::wire::{PAGE, Row, Tablet, TabletRequest, TabletResponse};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::flow::FlowProgress;
 use crate::engine::id::{FlowId, ProcessId};
@@ -49,14 +50,14 @@ struct Waiting {
 #[derive(Clone)]
 struct Node {
     consensus: Consensus,
-    rows: BTreeMap<Tablet, BTreeMap<u64, u64>>,
+    rows: OrdMap<Tablet, OrdMap<u64, u64>>,
     /// By tablet and index.
-    waiting: BTreeMap<(Tablet, u64), VecDeque<Waiting>>,
+    waiting: OrdMap<(Tablet, u64), VecDeque<Waiting>>,
     heartbeats: Heartbeats,
     /// Copies on their way.
-    copies: BTreeMap<FlowId, (Tablet, Asker)>,
+    copies: OrdMap<FlowId, (Tablet, Asker)>,
     /// Who has connected.
-    servers: BTreeMap<Conn, ProcessId>,
+    servers: OrdMap<Conn, ProcessId>,
 }
 
 /// A tablet server.
@@ -84,11 +85,11 @@ impl Process for TabletServer {
                 ctx.listen::<Krpc<ConsensusService>>(CONSENSUS_PORT);
                 let mut node = Node {
                     consensus: Consensus::start(Arc::clone(&self.options.consensus), ctx),
-                    rows: BTreeMap::new(),
-                    waiting: BTreeMap::new(),
+                    rows: OrdMap::new(),
+                    waiting: OrdMap::new(),
                     heartbeats: Heartbeats::new(Arc::clone(&self.options)),
-                    copies: BTreeMap::new(),
-                    servers: BTreeMap::new(),
+                    copies: OrdMap::new(),
+                    servers: OrdMap::new(),
                 };
                 node.heartbeats.start(&mut node.consensus, ctx);
                 node.hear(ctx);

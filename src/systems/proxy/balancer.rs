@@ -5,11 +5,10 @@
 //! Modelled on: HAProxy 2.6 `check.c`, `backend.c`; round robin.
 //! Left out: weights, queues, `option allbackups`.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::api::{HaproxyStats, STATS_PORT, StatsCommand};
 use super::keys;
 use super::system::{DOWN, UP};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -105,13 +104,13 @@ pub(super) struct Balancer<I: Interface> {
     options: Options,
     question: Option<Question<I>>,
     servers: Vec<Server>,
-    sessions: BTreeMap<u64, Session<I>>,
+    sessions: OrdMap<u64, Session<I>>,
     /// Their numbers, by either connection.
-    by_conn: BTreeMap<Conn, u64>,
+    by_conn: OrdMap<Conn, u64>,
     last: u64,
     next: usize,
     /// Operators who are connected, and whether one of them has put all servers aside.
-    operators: BTreeSet<Conn>,
+    operators: OrdSet<Conn>,
     in_maintenance: bool,
 }
 
@@ -124,11 +123,11 @@ impl<I: Interface> Balancer<I> {
             options,
             question,
             servers,
-            sessions: BTreeMap::new(),
-            by_conn: BTreeMap::new(),
+            sessions: OrdMap::new(),
+            by_conn: OrdMap::new(),
             last: 0,
             next: 0,
-            operators: BTreeSet::new(),
+            operators: OrdSet::new(),
             in_maintenance: false,
         }
     }

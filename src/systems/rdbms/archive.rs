@@ -7,13 +7,13 @@
 //! Left out: incremental backups, compression; the 4 KB that a killed `mariadb-binlog` has not
 //! written yet.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::api::{Backup, MYSQL_PORT, MySql, Packet, Statement, Transaction};
 use super::backup_keys as keys;
 use super::recovery::{BACKUP_PORT, Backups, Stored};
 use super::system::{ARCHIVE_CUT, ARCHIVE_GAP, ARCHIVED, BACKED_UP, BACKUP_FAILED};
+use crate::collections::OrdMap;
 use crate::engine::KEEP_ALIVE;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
@@ -94,7 +94,7 @@ pub(super) struct Archive {
     /// The next base backup belongs to another history: whatever is older is of no use to it.
     begins_anew: bool,
     /// What flows to servers.
-    given: BTreeMap<FlowId, (Conn, Stored)>,
+    given: OrdMap<FlowId, (Conn, Stored)>,
 }
 
 impl Archive {
@@ -107,7 +107,7 @@ impl Archive {
             last: (0, 0),
             copier: None,
             begins_anew: false,
-            given: BTreeMap::new(),
+            given: OrdMap::new(),
         }
     }
 

@@ -5,13 +5,14 @@
 //! Modelled on: MariaDB 10.11 `MYSQL_BIN_LOG::trx_group_commit_leader`; one sync for all that came
 //! during the last one.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::api::{MySql, Packet, Reply, Row, Transaction};
 use super::postgres::Postgres;
 use super::server::{BINLOG, FLUSHED, Node, Options, SEMI_SYNC};
 use super::system;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, Tag, Timer};
 use crate::history::{Fact, Position, Term};
@@ -38,7 +39,7 @@ pub(super) struct Commits {
     /// Those that the present sync covers, by position.
     flushing: Vec<(u64, Option<Committing>)>,
     /// In the log, and waiting for a replica.
-    waiting: BTreeMap<u64, Committing>,
+    waiting: OrdMap<u64, Committing>,
     semi_sync: SemiSync,
     patience: Timer,
     /// What the present sync covers.
@@ -51,7 +52,7 @@ impl Commits {
         Commits {
             queue: VecDeque::new(),
             flushing: Vec::new(),
-            waiting: BTreeMap::new(),
+            waiting: OrdMap::new(),
             semi_sync: SemiSync::new(enabled, timeout, last),
             patience: Timer::NONE,
             batch: Vec::new(),

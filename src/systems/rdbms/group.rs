@@ -7,7 +7,7 @@
 //! Left out: certification (one primary), recovery from a donor's binlog (the primary sends what a
 //! joiner lacks), flow control.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::{Reply, SqlError, Transaction};
 use super::commit::{Changes, Committing};
@@ -15,6 +15,7 @@ use super::keys;
 use super::server::{ASK, BINLOG, FORCED, LOOK, Node};
 use super::system::{EXPELLED, VIEW};
 use super::xcom::{Envelope, Payload, XCOM_PORT, XCom};
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -98,7 +99,7 @@ pub(super) struct Group {
     member: Member<Payload>,
     belongs: Belongs,
     /// Its connections to the others, by their place, once they are made.
-    links: BTreeMap<u32, (Conn, bool)>,
+    links: OrdMap<u32, (Conn, bool)>,
     /// Connections that others made.
     heard: Vec<Conn>,
     /// Its own transactions that wait for the group, in the order of their proposal.
@@ -129,7 +130,7 @@ impl Node {
         self.group = Some(Group {
             member,
             belongs: Belongs::AtFirst,
-            links: BTreeMap::new(),
+            links: OrdMap::new(),
             heard: Vec::new(),
             ordered: VecDeque::new(),
         });

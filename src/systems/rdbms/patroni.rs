@@ -7,7 +7,6 @@
 //! Left out: its REST interface (servers are asked themselves), `primary_start_timeout`. A watchdog
 //! kills the server and gives the lock up; upstream it resets the host, whose session expires.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::api::{MYSQL_PORT, MySql, Names, Packet, Reply, Statement};
@@ -17,6 +16,7 @@ use crate::clients::zookeeper::wire::{
     WatchKind, ZkAnswer, ZkError, ZkResult, ZnodeData, ZnodeMode, ZnodePath,
 };
 use crate::clients::zookeeper::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -137,9 +137,9 @@ pub(super) struct Patroni {
     /// When its server last answered, or did not run.
     answered: Monotonic,
     /// Connections to servers, and whether those have greeted.
-    links: BTreeMap<ProcessId, (Conn, bool)>,
-    awaited: BTreeSet<ProcessId>,
-    servers: BTreeMap<ProcessId, Server>,
+    links: OrdMap<ProcessId, (Conn, bool)>,
+    awaited: OrdSet<ProcessId>,
+    servers: OrdMap<ProcessId, Server>,
     /// Whom its server hears and copies, and who copies it.
     copies: Option<ProcessId>,
     streaming: Vec<Standby>,
@@ -180,9 +180,9 @@ impl Patroni {
             limit: Timer::NONE,
             woken: false,
             answered: Monotonic::default(),
-            links: BTreeMap::new(),
-            awaited: BTreeSet::new(),
-            servers: BTreeMap::new(),
+            links: OrdMap::new(),
+            awaited: OrdSet::new(),
+            servers: OrdMap::new(),
             copies: None,
             streaming: Vec::new(),
             leader: None,

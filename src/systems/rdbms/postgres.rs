@@ -7,11 +7,10 @@
 //! `pg_rewind`.
 //! Left out: checkpoints, slots, WAL archives; a log never loses its beginning.
 
-use std::collections::BTreeMap;
-
 use super::api::{MySql, Names, Packet, Row, Transaction};
 use super::postgres_keys as keys;
 use super::server::{BINLOG, Node, PATIENCE, RECEIVED, WRITER};
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::digest::hash;
@@ -62,7 +61,7 @@ pub(super) struct Postgres {
     settings: PostgresSettings,
     pub(super) standbys: Standbys,
     /// Who copies it on which connection, and when it last said something.
-    copies: BTreeMap<Conn, (Standby, Monotonic)>,
+    copies: OrdMap<Conn, (Standby, Monotonic)>,
     /// As a standby: up to where its own disk has the log.
     pub(super) flushed: u64,
     /// Until when it reads from its disk what others have in memory.
@@ -73,7 +72,7 @@ impl Postgres {
     pub(super) fn new(settings: PostgresSettings, last: u64) -> Postgres {
         let standbys = Standbys::new(settings.level, settings.wanted.clone());
         let cold_until = Monotonic::default();
-        Postgres { settings, standbys, copies: BTreeMap::new(), flushed: last, cold_until }
+        Postgres { settings, standbys, copies: OrdMap::new(), flushed: last, cold_until }
     }
 
     /// Whether it looks if a copy has its own history.

@@ -5,7 +5,7 @@
 //! Modelled on: MariaDB 10.11, a thread for each connection.
 //! Left out: `max_connections`, `wait_timeout`, plans: a statement costs what the keys say.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::api::{
@@ -21,6 +21,7 @@ use super::postgres::{Postgres, PostgresSettings};
 use super::recovery::{self, Recovery};
 use super::replica::Replica;
 use super::standing::Standing;
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -167,7 +168,7 @@ pub(super) struct Node {
     pub(super) term: u64,
     pub(super) writable: bool,
     pub(super) standing: Standing,
-    pub(super) sessions: BTreeMap<Conn, Session>,
+    pub(super) sessions: OrdMap<Conn, Session>,
     trx_last: u64,
     pub(super) commits: Commits,
     pub(super) replica: Replica,
@@ -260,7 +261,7 @@ impl Node {
             term: standing.term.max(log_term),
             writable: false,
             standing,
-            sessions: BTreeMap::new(),
+            sessions: OrdMap::new(),
             trx_last: 0,
             dumps: Vec::new(),
             binlog: Binlog::found(last, ctx),

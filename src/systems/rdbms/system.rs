@@ -4,8 +4,6 @@
 //! Never here: behaviour.
 //! Modelled on: DESIGN, Registry.
 
-use std::collections::BTreeSet;
-
 use super::archive::{Archive, ArchiveOptions};
 use super::backup_keys;
 use super::commands::COMMANDS;
@@ -22,6 +20,7 @@ use super::recovery::Stored;
 use super::server::{Database, Options};
 use super::xcom;
 use crate::clients::jdbc::wire;
+use crate::collections::OrdSet;
 use crate::engine::process::Process;
 use crate::engine::time::SimDuration;
 use crate::history::Role;
@@ -373,7 +372,7 @@ fn mha_nodes(placed: &[Placed]) -> Vec<Companion> {
     let asked: Vec<String> = managers().flat_map(|one| secondary_hosts(&one.config)).collect();
     let has_manager = managers().next().is_some();
     let is_needed = |one: &Placed| has_manager && one.role == DATABASE || asked.contains(&one.name);
-    let mut hosts = BTreeSet::new();
+    let mut hosts = OrdSet::new();
     let needed = placed.iter().filter(|one| is_needed(one) && hosts.insert(one.host));
     let beside = |one: &Placed| Companion {
         name: format!("{MHA_NODE}-{}", one.name),

@@ -276,7 +276,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         dropped: "a restarted job forgets where others write",
         file: "src/systems/hdfs/distcp.rs",
         at: "(Some(*snapshot), «theirs.clone()»);",
-        instead: "BTreeSet::new()",
+        instead: "OrdSet::new()",
         test: "scenarios/cases/sites/active-active/a-restarted-job-echoes-no-deletion.toml",
     },
     Ablation {

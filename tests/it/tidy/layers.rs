@@ -16,32 +16,35 @@ use super::{Source, file, files, nothing_wrong};
 /// exports and what a registry lists (`registry`, `build` and their names in `systems`) is open to
 /// every system. Tests inside `src/` obey the same rows.
 const LAYERS: &[(&str, &[&str])] = &[
-    ("engine", &[]),
+    ("collections", &[]),
+    ("engine", &["collections"]),
     ("history", &["engine::id", "engine::time", "engine::note", "engine::digest"]),
-    ("protocols", &["engine::id", "engine::time", "engine::limits"]),
-    ("clients", &["engine"]),
+    ("protocols", &["collections", "engine::id", "engine::time", "engine::limits"]),
+    ("clients", &["collections", "engine"]),
     ("faults", &["engine", "history"]),
     (
         "systems::*",
-        &["engine", "history", "protocols", "clients", "systems::EXPORT", "systems::*::api"],
+        &[
+            "collections",
+            "engine",
+            "history",
+            "protocols",
+            "clients",
+            "systems::EXPORT",
+            "systems::*::api",
+        ],
     ),
-    ("systems", &["engine", "history", "protocols", "systems"]),
+    ("systems", &["collections", "engine", "history", "protocols", "systems"]),
     ("scenario", &["engine", "history", "faults", "systems"]),
-    ("oracle", &["engine::id", "engine::time", "engine::note", "engine::small_map", "history"]),
+    ("oracle", &["collections", "engine::id", "engine::time", "engine::note", "history"]),
     (
         "measure",
-        &[
-            "engine::id",
-            "engine::time",
-            "engine::note",
-            "engine::floats",
-            "engine::small_map",
-            "history",
-        ],
+        &["collections", "engine::id", "engine::time", "engine::note", "engine::floats", "history"],
     ),
     (
         "runner",
         &[
+            "collections",
             "engine",
             "history",
             "protocols",

@@ -15,8 +15,7 @@
 mod search;
 mod zones;
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
@@ -63,13 +62,13 @@ enum Order {
 pub(crate) struct Linearizable {
     /// Things that happened so far.
     count: u64,
-    open: BTreeMap<OpId, (ObjectName, Call)>,
-    calls: BTreeMap<ObjectName, SharedLog<Call>>,
-    leaders: BTreeSet<(ResourceName, ProcessId)>,
+    open: OrdMap<OpId, (ObjectName, Call)>,
+    calls: OrdMap<ObjectName, SharedLog<Call>>,
+    leaders: OrdSet<(ResourceName, ProcessId)>,
     /// When two last led one thing, or still do.
     torn: Option<u64>,
     /// Who holds itself active, and whether another has claimed that since.
-    actives: BTreeMap<(ResourceName, ProcessId), bool>,
+    actives: OrdMap<(ResourceName, ProcessId), bool>,
     /// Until when there was such a one; `u64::MAX`: there is.
     deposed: u64,
 }
@@ -193,7 +192,7 @@ fn order(calls: &[Call]) -> Order {
 /// never, unless somebody has read it; what makes or removes the object only if nothing else does.
 fn with_few_unheard(calls: &[Call]) -> Order {
     let reads = calls.iter().filter(|call| call.action == Action::ReadNewest);
-    let read: BTreeSet<ContentHash> = reads.map(|call| call.content).collect();
+    let read: OrdSet<ContentHash> = reads.map(|call| call.content).collect();
     let is_seen = |call: &Call| {
         call.ended != u64::MAX || call.action != Action::Delete && read.contains(&call.content)
     };

@@ -5,9 +5,8 @@
 //! Never here: more than one object.
 //! Modelled on: Wing and Gong 1993; Lowe 2017, just-in-time linearization; porcupine.
 
-use std::collections::BTreeSet;
-
 use super::{Call, Order};
+use crate::collections::OrdSet;
 use crate::history::{Action, ContentHash};
 
 /// So many words of memory may the tried sets take: 16 MiB.
@@ -30,7 +29,7 @@ fn after(call: &Call, held: ContentHash) -> Option<ContentHash> {
 fn alike(calls: &[Call]) -> Vec<Call> {
     const UNREAD: ContentHash = ContentHash(u64::MAX);
     let reads = calls.iter().filter(|call| call.action == Action::ReadNewest);
-    let read: BTreeSet<ContentHash> = reads.map(|call| call.content).collect();
+    let read: OrdSet<ContentHash> = reads.map(|call| call.content).collect();
     let matters = |call: &Call| {
         matches!(call.action, Action::Read | Action::ReadNewest) || read.contains(&call.content)
     };
@@ -101,7 +100,7 @@ pub(super) fn order(calls: &[Call]) -> Order {
     let calls = alike(calls);
     let mut pending = Pending::of(&calls);
     let mut placed = vec![0_u64; calls.len() / 64 + 1];
-    let mut tried = BTreeSet::new();
+    let mut tried = OrdSet::new();
     let mut words = 0;
     let mut path: Vec<(usize, ContentHash)> = Vec::new();
     let mut held = ContentHash::default();

@@ -8,9 +8,8 @@
 //! Never here: objects that come and go (`search`).
 //! Modelled on: Gibbons and Korach, Testing Shared Memories, 1997, theorem 4.5.
 
-use std::collections::BTreeMap;
-
 use super::{Call, Order};
+use crate::collections::OrdMap;
 use crate::engine::id::EventId;
 use crate::history::{Action, ContentHash};
 
@@ -25,7 +24,7 @@ struct Zone {
 }
 
 pub(super) fn order(calls: &[Call]) -> Order {
-    let mut zones: BTreeMap<ContentHash, Zone> = BTreeMap::new();
+    let mut zones: OrdMap<ContentHash, Zone> = OrdMap::new();
     for call in calls.iter().filter(|call| call.action == Action::Write) {
         let (written, first_end, event) = (call.begun, call.ended, call.event);
         zones.insert(call.content, Zone { written, first_end, last_begin: written, event });

@@ -4,7 +4,7 @@
 //! Never here: copies that are made or removed (`redundancy`).
 //! Modelled on: Hadoop `BlockManager`, `PendingDataNodeMessages` (3.4.1).
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::super::file_blocks::Allocated;
 use super::super::shared_map::SharedMap;
@@ -14,6 +14,7 @@ use super::placement::{Draw, Place};
 use super::redundancy::{Order, Redundancy, RedundancyOptions};
 use super::rules::Rules;
 use super::stored::{BlockId, StoredBlock, StoredBlocks};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::Monotonic;
 
 /// `ReplicaState`, as far as DataNodes report it.
@@ -95,11 +96,11 @@ pub struct BlockManager {
     pub rules: Rules,
     pub(super) replicas: SharedMap<BlockId, Vec<Replica>>,
     /// `PendingDataNodeMessages`, by block.
-    queued: BTreeMap<BlockId, VecDeque<(DatanodeId, Event)>>,
+    queued: OrdMap<BlockId, VecDeque<(DatanodeId, Event)>>,
     /// `BlockUnderConstructionFeature`: who has a part of blocks that are being written.
-    pub(super) writing: BTreeMap<BlockId, Vec<DatanodeId>>,
+    pub(super) writing: OrdMap<BlockId, Vec<DatanodeId>>,
     /// Complete by the edits, and not yet by the reports.
-    pub(super) committed: BTreeMap<BlockId, Committed>,
+    pub(super) committed: OrdMap<BlockId, Committed>,
     /// `shouldPostponeBlocksFromFuture`: a standby's edits are older than its reports.
     postpones: bool,
     pub(super) redundancy: Redundancy,
@@ -113,9 +114,9 @@ impl BlockManager {
             datanodes,
             rules,
             replicas: SharedMap::default(),
-            queued: BTreeMap::new(),
-            writing: BTreeMap::new(),
-            committed: BTreeMap::new(),
+            queued: OrdMap::new(),
+            writing: OrdMap::new(),
+            committed: OrdMap::new(),
             postpones: true,
             redundancy,
         }
@@ -205,7 +206,7 @@ impl BlockManager {
     /// `processReport`: all that a DataNode has.
     pub fn report(&mut self, at: DatanodeId, all: &[Reported], stored: &StoredBlocks) -> Recount {
         let recount = self.recount(at, all, stored);
-        let reported: BTreeSet<BlockId> = all.iter().map(|replica| replica.copy.block).collect();
+        let reported: OrdSet<BlockId> = all.iter().map(|replica| replica.copy.block).collect();
         let gone = |id: &BlockId| !reported.contains(id);
         let gone: Vec<BlockId> = self.at(at).into_iter().filter(gone).collect();
         gone.into_iter().for_each(|id| self.remove(id, at, stored));

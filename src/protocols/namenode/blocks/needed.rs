@@ -5,9 +5,8 @@
 //! Modelled on: Hadoop `LowRedundancyBlocks` (3.4.1).
 //! Left out: `dfs.namenode.redundancy.queue.restart.iterations` of later releases.
 
-use std::collections::BTreeMap;
-
 use super::stored::{BlockId, StoredBlocks};
+use crate::collections::OrdMap;
 
 /// `LowRedundancyBlocks.LEVEL`.
 const LEVELS: usize = 5;
@@ -20,7 +19,7 @@ const NO_COPY: usize = 4;
 #[derive(Clone, Debug, Default)]
 struct Queue {
     /// In the order in which they came.
-    blocks: BTreeMap<u64, BlockId>,
+    blocks: OrdMap<u64, BlockId>,
     /// The first one that this pass has not looked at.
     bookmark: u64,
     /// How many blocks of its group it has.
@@ -32,7 +31,7 @@ struct Queue {
 pub(super) struct Needed {
     queues: [Queue; LEVELS],
     /// Level and number of each.
-    places: BTreeMap<BlockId, (usize, u64)>,
+    places: OrdMap<BlockId, (usize, u64)>,
     came: u64,
 }
 

@@ -25,7 +25,7 @@ pub struct Site {
 
 /// In how many racks they stand.
 pub fn racks_of<'a>(sites: impl Iterator<Item = &'a Site>) -> usize {
-    sites.map(|site| site.place.rack).collect::<std::collections::BTreeSet<_>>().len()
+    sites.map(|site| site.place.rack).collect::<crate::collections::OrdSet<_>>().len()
 }
 
 /// Gives a number below a bound.

@@ -5,7 +5,7 @@
 //! Modelled on: Hadoop `PendingReconstructionBlocks`, `InvalidateBlocks`,
 //! `BlockManager.computeDatanodeWork`, `processExtraRedundancyBlock` (3.4.1).
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::super::file_blocks::Allocated;
 use super::datanodes::DatanodeId;
@@ -13,6 +13,7 @@ use super::manager::{BlockManager, State};
 use super::needed::{Needed, ONE_COPY};
 use super::placement::Draw;
 use super::stored::{BlockId, StoredBlock, StoredBlocks};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// `dfs.namenode.invalidate.work.pct.per.iteration`, as shipped.
@@ -63,15 +64,15 @@ pub(super) struct Redundancy {
     /// Only an active NameNode that has left safe mode cares (`isPopulatingReplQueues`).
     cares: bool,
     needed: Needed,
-    pending: BTreeMap<BlockId, (Vec<DatanodeId>, Monotonic)>,
+    pending: OrdMap<BlockId, (Vec<DatanodeId>, Monotonic)>,
     /// Too many copies, but somebody who has one has not reported since the failover.
-    postponed: BTreeSet<BlockId>,
+    postponed: OrdSet<BlockId>,
     /// By DataNode.
     copies: Vec<VecDeque<(BlockId, DatanodeId)>>,
-    deletions: Vec<BTreeMap<BlockId, u64>>,
+    deletions: Vec<OrdMap<BlockId, u64>>,
     /// `InvalidateBlocks`: what becomes a deletion when a round gets to its DataNode.
-    invalidated: BTreeMap<DatanodeId, BTreeMap<BlockId, u64>>,
-    recoveries: BTreeMap<DatanodeId, Vec<Order>>,
+    invalidated: OrdMap<DatanodeId, OrdMap<BlockId, u64>>,
+    recoveries: OrdMap<DatanodeId, Vec<Order>>,
     /// What the last rounds did beyond their share: a group of blocks is copied whole.
     overdrawn: u64,
 }
@@ -82,12 +83,12 @@ impl Redundancy {
             options,
             cares: false,
             needed: Needed::default(),
-            pending: BTreeMap::new(),
-            postponed: BTreeSet::new(),
+            pending: OrdMap::new(),
+            postponed: OrdSet::new(),
             copies: vec![VecDeque::new(); datanodes],
-            invalidated: BTreeMap::new(),
-            deletions: vec![BTreeMap::new(); datanodes],
-            recoveries: BTreeMap::new(),
+            invalidated: OrdMap::new(),
+            deletions: vec![OrdMap::new(); datanodes],
+            recoveries: OrdMap::new(),
             overdrawn: 0,
         }
     }

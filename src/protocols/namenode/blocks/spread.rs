@@ -97,7 +97,7 @@ mod tests {
             let chosen = spread.of(group);
             assert_eq!(chosen.len(), 3, "{chosen:?}");
             let racks = chosen.iter().map(|at| sites[*at].place.rack);
-            assert_eq!(racks.collect::<std::collections::BTreeSet<_>>().len(), 2);
+            assert_eq!(racks.collect::<crate::collections::OrdSet<_>>().len(), 2);
             chosen.into_iter().for_each(|at| shares[at] += 1);
         }
         assert!(shares.iter().all(|share| (900..1_100).contains(share)), "{shares:?}");

@@ -4,8 +4,6 @@
 //! Never here: calls and connections.
 //! Modelled on: the catalogue of historic bugs, HDFS-1972 to HDFS-6289.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use proptest::prelude::*;
 
 use super::super::file_blocks::Allocated;
@@ -16,6 +14,7 @@ use super::placement::{Place, Site};
 use super::redundancy::{Order, RedundancyOptions};
 use super::rules::Rules;
 use super::stored::BlockId;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{Monotonic, SimDuration};
 
 pub(super) const PATH: [Name; 2] = [Name(1), Name(2)];
@@ -52,7 +51,7 @@ pub(super) fn manager(rules: Rules) -> BlockManager {
 
 /// The disks of all DataNodes, which do as they are told.
 #[derive(Default)]
-pub(super) struct Disks(BTreeMap<DatanodeId, BTreeMap<BlockId, u64>>);
+pub(super) struct Disks(OrdMap<DatanodeId, OrdMap<BlockId, u64>>);
 
 impl Disks {
     pub(super) fn write(&mut self, at: DatanodeId, copy: Allocated) -> Event {
@@ -265,7 +264,7 @@ proptest! {
                 manager.report(node, &disks.report(node), tree.blocks());
             }
             manager.work(at(secs), tree.blocks(), &mut |_| 0);
-            for node in manager.datanodes.all().collect::<BTreeSet<_>>() {
+            for node in manager.datanodes.all().collect::<OrdSet<_>>() {
                 for order in manager.orders(node, 0) {
                     obey(&mut disks, &mut manager, &tree, (node, order));
                 }

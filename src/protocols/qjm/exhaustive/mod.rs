@@ -9,10 +9,9 @@ mod ablations;
 mod author;
 mod node;
 
-use std::collections::BTreeMap;
-
 use super::bugs::Rules;
 use super::{Call, Reply, TxId};
+use crate::collections::OrdMap;
 use author::{Author, Life, Loss, Op, Progress};
 use node::Node;
 
@@ -39,7 +38,7 @@ const LAST_WORK: [Op; 4] = [Op::Recover, Op::Start, Op::Write(1), Op::Finalize];
 struct Cluster {
     nodes: Vec<Node>,
     rules: Rules,
-    acknowledged: BTreeMap<u64, u64>,
+    acknowledged: OrdMap<u64, u64>,
     writers: u64,
     /// What went wrong while they wrote.
     wrong: Option<&'static str>,
@@ -48,7 +47,7 @@ struct Cluster {
 impl Cluster {
     fn new(rules: Rules) -> Cluster {
         let nodes = (0..JOURNALS).map(|_| Node::new(rules.journals)).collect();
-        Cluster { nodes, rules, acknowledged: BTreeMap::new(), writers: 0, wrong: None }
+        Cluster { nodes, rules, acknowledged: OrdMap::new(), writers: 0, wrong: None }
     }
 
     fn author(&mut self, work: &'static [Op], life: Life) -> Author {
@@ -85,13 +84,13 @@ impl Cluster {
     }
 }
 
-type Left = (Vec<node::Left>, BTreeMap<u64, u64>, Option<&'static str>);
+type Left = (Vec<node::Left>, OrdMap<u64, u64>, Option<&'static str>);
 
 /// Clusters that schedules left behind, each with how many did. Those that are alike in all that
 /// a successor can meet go on as one: that is what makes millions of schedules affordable.
 #[derive(Default)]
 struct Outcomes {
-    left: BTreeMap<Left, (Cluster, u64)>,
+    left: OrdMap<Left, (Cluster, u64)>,
 }
 
 impl Outcomes {
@@ -157,7 +156,7 @@ impl Outcomes {
     /// Once a last writer has closed the log.
     fn judge(&self) -> Verdict {
         let last = self.succeeds(&LAST_WORK, &[Life::default()]);
-        let mut verdict = Verdict { schedules: last.schedules(), wrongs: BTreeMap::new() };
+        let mut verdict = Verdict { schedules: last.schedules(), wrongs: OrdMap::new() };
         for (cluster, schedules) in last.left.values() {
             if let Err(wrong) = cluster.judge() {
                 *verdict.wrongs.entry(wrong).or_default() += schedules;
@@ -171,14 +170,14 @@ impl Outcomes {
 struct Verdict {
     schedules: u64,
     /// In how many of them.
-    wrongs: BTreeMap<&'static str, u64>,
+    wrongs: OrdMap<&'static str, u64>,
 }
 
 impl Verdict {
     /// Nothing may be wrong, and no schedule may have gone missing.
     fn must_cover(&self, schedules: u64) {
         println!("{} schedules", self.schedules);
-        assert_eq!(*self, Verdict { schedules, wrongs: BTreeMap::new() });
+        assert_eq!(*self, Verdict { schedules, wrongs: OrdMap::new() });
     }
 }
 
@@ -194,7 +193,7 @@ impl Cluster {
         if let Some(wrong) = self.wrong {
             return Err(wrong);
         }
-        let mut log: BTreeMap<u64, u64> = BTreeMap::new();
+        let mut log: OrdMap<u64, u64> = OrdMap::new();
         for (start, file) in self.nodes.iter().flat_map(|node| &node.disk.finalized) {
             for (at, edit) in (start.0..).zip(file) {
                 if *log.entry(at).or_insert(*edit) != *edit {

@@ -4,14 +4,13 @@
 //! Never here: the engine's volumes, disks that fail.
 //! Modelled on: Hadoop `JNStorage`, `PersistentLongFile`; a journal restarts from its files alone.
 
-use std::collections::BTreeMap;
-
 use super::super::journal::{
     Accepted, Ask, Input, Journal, JournalRules, JournalSettings, Open, Stored,
 };
 use super::super::segments::LogFile;
 use super::super::{Call, Epoch, Reply, SegmentState, TxId};
 use super::NAMESPACE;
+use crate::collections::OrdMap;
 use crate::protocols::Outbox;
 
 /// Invariants that planted bugs break on their way: a schedule goes on, to show what comes of it.
@@ -30,10 +29,10 @@ pub(super) struct Disk {
     promised: Epoch,
     writer: Epoch,
     committed: Option<TxId>,
-    accepted: BTreeMap<TxId, (Epoch, SegmentState)>,
-    in_progress: BTreeMap<TxId, Written>,
-    pub(super) finalized: BTreeMap<TxId, Vec<u64>>,
-    downloads: BTreeMap<(TxId, Epoch), Vec<u64>>,
+    accepted: OrdMap<TxId, (Epoch, SegmentState)>,
+    in_progress: OrdMap<TxId, Written>,
+    pub(super) finalized: OrdMap<TxId, Vec<u64>>,
+    downloads: OrdMap<(TxId, Epoch), Vec<u64>>,
 }
 
 impl Disk {

@@ -7,9 +7,8 @@
 mod safety;
 mod world;
 
-use std::collections::BTreeSet;
-
 use super::{Rules, Settings};
+use crate::collections::OrdSet;
 use crate::engine::time::SimDuration;
 use world::{Budget, World};
 
@@ -36,7 +35,7 @@ const TWO_CHANGES: Budget = Budget { elections: 2, changes: 2, ..NOTHING };
 /// Every state that can be reached, the nearest first. Gives what goes wrong first.
 fn search(servers: usize, settings: Settings, budget: Budget) -> Option<&'static str> {
     let begin = World::new(servers, 3, settings, budget);
-    let mut seen = BTreeSet::from([begin.fingerprint()]);
+    let mut seen = OrdSet::from([begin.fingerprint()]);
     let (mut frontier, mut steps, mut broken) = (vec![begin], 0_u64, None);
     while !frontier.is_empty() && broken.is_none() {
         let mut next = Vec::new();

@@ -9,10 +9,8 @@
 //! Modelled on: MySQL 8.4 `xcom_detector.cc` (`detector_task`, once a second),
 //! `Gcs_suspicions_manager::process_suspicions`.
 
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
-
 use super::{Name, View};
+use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// `DETECTOR_LIVE_TIMEOUT`
@@ -25,15 +23,15 @@ const LOOK_PERIOD: SimDuration = SimDuration::from_secs(15);
 pub struct Detector {
     /// `group_replication_member_expel_timeout`
     expel_after: SimDuration,
-    heard: BTreeMap<Name, Monotonic>,
-    suspected: BTreeMap<Name, Monotonic>,
+    heard: OrdMap<Name, Monotonic>,
+    suspected: OrdMap<Name, Monotonic>,
     looked: Monotonic,
 }
 
 impl Detector {
     /// Nobody is suspected.
     pub fn new(expel_after: SimDuration, now: Monotonic) -> Detector {
-        let (heard, suspected) = (BTreeMap::new(), BTreeMap::new());
+        let (heard, suspected) = (OrdMap::new(), OrdMap::new());
         Detector { expel_after, heard, suspected, looked: now }
     }
 
@@ -61,8 +59,8 @@ impl Detector {
             let heard = *self.heard.entry(seat.name).or_insert(now);
             if now.since(heard) < SILENCE_MAX {
                 self.suspected.remove(&seat.name);
-            } else if let Entry::Vacant(place) = self.suspected.entry(seat.name) {
-                place.insert(now);
+            } else if !self.suspected.contains_key(&seat.name) {
+                self.suspected.insert(seat.name, now);
                 is_new = true;
             }
         }

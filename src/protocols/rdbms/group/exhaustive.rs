@@ -5,11 +5,12 @@
 //! Never here: two failures of members, messages that overtake each other.
 //! Modelled on: `qjm::exhaustive`; states that were met before are not gone through again.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use super::member::{GroupOptions, Member};
 use super::{Effect, Effects, Entry, Message, Name, Seat};
+use crate::collections::OrdSet;
 use crate::engine::time::{Monotonic, SimDuration};
 
 const SERVERS: usize = 3;
@@ -34,7 +35,7 @@ struct World {
     /// What each has been told, in order.
     told: Vec<Vec<Entry<u8>>>,
     /// What the client of each has heard to be committed.
-    acknowledged: BTreeSet<u8>,
+    acknowledged: OrdSet<u8>,
     proposed: u8,
     /// Messages that may still get lost, and members that may still fail.
     losses: u32,
@@ -52,7 +53,7 @@ impl World {
             health: [Health::Lives; SERVERS],
             wire: VecDeque::new(),
             told: vec![Vec::new(); SERVERS],
-            acknowledged: BTreeSet::new(),
+            acknowledged: OrdSet::new(),
             proposed: 0,
             losses: 0,
             failures: 0,
@@ -197,7 +198,7 @@ impl World {
 /// Goes through all that can happen from here on: some seconds, and then peace.
 fn explore(start: World, seconds: u64) -> (usize, usize) {
     let until = start.seconds + seconds;
-    let mut seen = BTreeSet::new();
+    let mut seen = OrdSet::new();
     let (mut open, mut ends) = (vec![start], 0);
     while let Some(mut world) = open.pop() {
         if world.wire.is_empty() {

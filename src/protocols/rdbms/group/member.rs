@@ -10,10 +10,9 @@
 //! `handle_add_node`), `Gcs_suspicions_manager::run_process_suspicions`,
 //! `Group_partition_handling`.
 
-use std::collections::BTreeMap;
-
 use super::detector::Detector;
 use super::{Ballot, Effect, Effects, Entry, Message, Name, Seat, View};
+use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
 
 /// What an operator may say.
@@ -32,12 +31,12 @@ enum Part<V> {
     /// It asks for the right to propose.
     Prepares {
         ballot: Ballot,
-        promises: BTreeMap<Name, (Ballot, Vec<Entry<V>>)>,
+        promises: OrdMap<Name, (Ballot, Vec<Entry<V>>)>,
     },
     /// It has it; how much of its log each has accepted.
     Proposes {
         ballot: Ballot,
-        accepted: BTreeMap<Name, usize>,
+        accepted: OrdMap<Name, usize>,
     },
 }
 
@@ -206,7 +205,7 @@ impl<V: Clone> Member<V> {
         self.part = Part::Follows;
         if view.primary == self.me.name && self.promised < ballot {
             (self.promised, self.written) = (ballot, ballot);
-            self.part = Part::Proposes { ballot, accepted: BTreeMap::new() };
+            self.part = Part::Proposes { ballot, accepted: OrdMap::new() };
         }
         self.view = Some(view);
         self.send_from(self.log.len(), out);
@@ -284,7 +283,7 @@ impl<V: Clone> Member<V> {
         let of = self.me.name;
         let ballot = Ballot { view: view.number, round: self.promised.round + 1, of };
         self.promised = self.promised.max(ballot);
-        self.part = Part::Prepares { ballot, promises: BTreeMap::new() };
+        self.part = Part::Prepares { ballot, promises: OrdMap::new() };
         self.tell(&Message::Prepare(ballot, self.decided), out);
         self.take_over(out);
     }
@@ -309,7 +308,7 @@ impl<V: Clone> Member<V> {
             self.log.extend(log.iter().cloned());
         }
         self.written = ballot;
-        let accepted = BTreeMap::from([(self.me.name, self.log.len())]);
+        let accepted = OrdMap::from([(self.me.name, self.log.len())]);
         let first = self.decided;
         if !self.leave.is_empty() && !self.is_changing() {
             self.log.push(Entry::View(view.after(&self.leave, None)));

@@ -7,7 +7,7 @@
 
 mod cluster;
 
-use std::collections::BTreeMap;
+use crate::collections::OrdMap;
 
 use cluster::{Cluster, SUBSCRIBERS, Trouble};
 
@@ -50,12 +50,8 @@ fn run(settled: &Cluster, first: Lasting, second: Lasting, later: u64) -> [bool;
 
 /// How many schedules there are, and how many show what: each trouble with each other one, begun at
 /// any second after it, whoever wins a tie.
-fn any_two(
-    first: &[Lasting],
-    second: &[Lasting],
-    delay: u64,
-) -> (u64, BTreeMap<&'static str, u64>) {
-    let (mut schedules, mut seen) = (0, BTreeMap::new());
+fn any_two(first: &[Lasting], second: &[Lasting], delay: u64) -> (u64, OrdMap<&'static str, u64>) {
+    let (mut schedules, mut seen) = (0, OrdMap::new());
     for later_wins in [false, true] {
         let mut settled = Cluster::new(later_wins);
         (0..SETTLED).for_each(|_| settled.pass_second());
@@ -89,7 +85,7 @@ fn cuts() -> Vec<Lasting> {
 /// Each statestored elects a catalogd of its own: for a second two may believe it.
 #[test]
 fn after_any_two_deaths_one_statestored_is_active_and_all_listen_to_it() {
-    let seen = BTreeMap::from([(TWO_CATALOGDS, 4)]);
+    let seen = OrdMap::from([(TWO_CATALOGDS, 4)]);
     assert_eq!(any_two(&deaths(), &deaths(), 0), (5_888, seen));
 }
 
@@ -97,7 +93,7 @@ fn after_any_two_deaths_one_statestored_is_active_and_all_listen_to_it() {
 /// it, and is not told that it has: the other one was active all the time, and tells nobody.
 #[test]
 fn a_cut_makes_two_active_and_may_leave_subscribers_with_the_standby() {
-    let seen = BTreeMap::from([(TWO_ACTIVE, 9_176), (TWO_CATALOGDS, 8_673), (DEAF, 8_151)]);
+    let seen = OrdMap::from([(TWO_ACTIVE, 9_176), (TWO_CATALOGDS, 8_673), (DEAF, 8_151)]);
     assert_eq!(any_two(&deaths(), &cuts(), 0), (23_552, seen));
 }
 
@@ -105,6 +101,6 @@ fn a_cut_makes_two_active_and_may_leave_subscribers_with_the_standby() {
 /// is active. Nobody misses either, so neither ever takes over.
 #[test]
 fn answers_that_take_seconds_can_leave_two_standbys() {
-    let seen = BTreeMap::from([(TWO_ACTIVE, 8), (TWO_CATALOGDS, 4), (NOBODY, 14)]);
+    let seen = OrdMap::from([(TWO_ACTIVE, 8), (TWO_CATALOGDS, 4), (NOBODY, 14)]);
     assert_eq!(any_two(&deaths(), &deaths(), 5), (5_888, seen));
 }

@@ -4,10 +4,9 @@
 //! Never here: ticks, syncs.
 //! Modelled on: 3.8.4 `Leader`, `ProposalRequestProcessor`, `AckRequestProcessor`.
 
-use std::collections::BTreeSet;
-
 use super::syncing::queue_packet;
 use super::{Leader, Phase, Proposal};
+use crate::collections::OrdSet;
 use crate::protocols::zab::core::{Core, Turn};
 use crate::protocols::zab::interface::{Leave, Logged, Machine, ToLearner};
 use crate::protocols::zab::reconfig::proposed;
@@ -31,7 +30,7 @@ impl<M: Machine> Leader<M> {
         if let Some(config) = proposed::<M>(&logged) {
             core.see(config, turn);
         }
-        let acks = BTreeSet::new();
+        let acks = OrdSet::new();
         self.outstanding.insert(zxid, Proposal { txn: logged.txn.clone(), acks });
         for (link, handler) in &mut self.handlers {
             if handler.state.forwarding() {

@@ -9,13 +9,14 @@ mod broadcast;
 mod reconfig;
 mod syncing;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::core::{Core, Turn};
 use super::interface::{Effect, Leave, Machine, Timer, ToLeader, ToLearner, WriteKind};
 use super::learner_handler::{LearnerHandler, State};
 use super::types::{Epoch, Link, Sid, Zxid};
 use super::verifier::Voters;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::Monotonic;
 use syncing::Syncing;
 
@@ -41,7 +42,7 @@ enum Phase {
 #[derive(Clone, Debug)]
 struct Proposal<T> {
     txn: T,
-    acks: BTreeSet<Sid>,
+    acks: OrdSet<Sid>,
 }
 
 /// A reign. All volatile.
@@ -53,19 +54,19 @@ pub struct Leader<M: Machine> {
     epoch_durable: bool,
     /// A voter came that has promised a later epoch than this one.
     outbid: bool,
-    connecting: BTreeSet<Sid>,
+    connecting: OrdSet<Sid>,
     summary: (Epoch, Zxid),
     election_finished: bool,
-    electing: BTreeSet<Sid>,
+    electing: OrdSet<Sid>,
     quorum_formed: bool,
-    new_leader_acks: BTreeSet<Sid>,
+    new_leader_acks: OrdSet<Sid>,
     last_proposed: Zxid,
     last_committed: Zxid,
-    outstanding: BTreeMap<Zxid, Proposal<M::Txn>>,
+    outstanding: OrdMap<Zxid, Proposal<M::Txn>>,
     /// Durable here, and not acknowledged yet.
     flushed: VecDeque<Zxid>,
-    handlers: BTreeMap<Link, LearnerHandler>,
-    syncing: BTreeMap<Link, Syncing<M>>,
+    handlers: OrdMap<Link, LearnerHandler>,
+    syncing: OrdMap<Link, Syncing<M>>,
     tick: u64,
     /// The next half tick ends no tick.
     pub tick_skip: bool,
@@ -85,18 +86,18 @@ impl<M: Machine> Leader<M> {
             epoch_fixed: false,
             epoch_durable: false,
             outbid: false,
-            connecting: BTreeSet::new(),
+            connecting: OrdSet::new(),
             summary: (Epoch(0), Zxid::ZERO),
             election_finished: false,
-            electing: BTreeSet::new(),
+            electing: OrdSet::new(),
             quorum_formed: false,
-            new_leader_acks: BTreeSet::new(),
+            new_leader_acks: OrdSet::new(),
             last_proposed: Zxid::ZERO,
             last_committed: Zxid::ZERO,
-            outstanding: BTreeMap::new(),
+            outstanding: OrdMap::new(),
             flushed: VecDeque::new(),
-            handlers: BTreeMap::new(),
-            syncing: BTreeMap::new(),
+            handlers: OrdMap::new(),
+            syncing: OrdMap::new(),
             tick: 0,
             tick_skip: true,
             waits_since: turn.now,
@@ -506,7 +507,7 @@ impl<M: Machine> Leader<M> {
     }
 
     /// The leader and every learner that was heard of lately; one that still syncs counts.
-    fn synced(&self, me: Sid) -> BTreeSet<Sid> {
+    fn synced(&self, me: Sid) -> OrdSet<Sid> {
         let heard = self.handlers.values().filter(|handler| handler.synced(self.tick));
         heard.filter_map(|handler| handler.sid).chain([me]).collect()
     }

@@ -5,9 +5,8 @@
 //! Modelled on: 3.8.4 `Leader#propose`, `#tryToCommit`, `#getDesignatedLeader`, `#startZkServer`,
 //! `#isQuorumSynced`.
 
-use std::collections::BTreeSet;
-
 use super::Leader;
+use crate::collections::OrdSet;
 use crate::protocols::zab::core::{Core, Turn};
 use crate::protocols::zab::interface::Machine;
 use crate::protocols::zab::types::{Sid, Zxid};
@@ -15,7 +14,7 @@ use crate::protocols::zab::verifier::{QuorumVerifier, Voters};
 
 impl<M: Machine> Leader<M> {
     /// `isQuorumSynced`: the leader, and who is sent its proposals and was heard of lately.
-    pub fn in_step(&self, me: Sid) -> BTreeSet<Sid> {
+    pub fn in_step(&self, me: Sid) -> OrdSet<Sid> {
         let handlers = self.handlers.values();
         let there = handlers.filter(|one| one.state.forwarding() && one.synced(self.tick));
         there.filter_map(|handler| handler.sid).chain([me]).collect()
@@ -62,7 +61,7 @@ impl<M: Machine> Leader<M> {
     pub(super) fn activate_config(
         &mut self,
         config: QuorumVerifier,
-        acks: &BTreeSet<Sid>,
+        acks: &OrdSet<Sid>,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
     ) -> Sid {
@@ -79,7 +78,7 @@ impl<M: Machine> Leader<M> {
 
     /// `getDesignatedLeader`: of the new voters that acknowledged, one that has most of what is
     /// outstanding.
-    fn designated_leader(&self, acks: &BTreeSet<Sid>, [old, new]: [Voters; 2]) -> Sid {
+    fn designated_leader(&self, acks: &OrdSet<Sid>, [old, new]: [Voters; 2]) -> Sid {
         let mut candidates = Vec::from_iter(acks.iter().copied().filter(|sid| new.contains(*sid)));
         let mut best = *candidates.first().expect("a quorum of them has acknowledged");
         for proposal in self.outstanding.values() {

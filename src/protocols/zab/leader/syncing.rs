@@ -5,9 +5,8 @@
 //! Never here: the choice of DIFF, TRUNC or SNAP (`zab::sync`).
 //! Modelled on: 3.8.4 `LearnerHandler#run`, `#syncFollower`, `Leader#startForwarding`.
 
-use std::collections::BTreeMap;
-
 use super::Leader;
+use crate::collections::OrdMap;
 use crate::engine::time::SimDuration;
 use crate::protocols::zab::core::{Core, Turn};
 use crate::protocols::zab::interface::{Effect, Logged, Machine, Timer, ToLearner};
@@ -93,7 +92,8 @@ impl<M: Machine> Leader<M> {
     fn start_forwarding(&mut self, link: Link, core: &mut Core<M>, turn: &Turn<'_, M>) {
         let Some(syncing) = self.syncing.get_mut(&link) else { return };
         let Some(handler) = self.handlers.get_mut(&link) else { return };
-        for (zxid, proposal) in self.outstanding.range_mut(syncing.forward_after.next()..) {
+        let known = syncing.forward_after;
+        for (zxid, proposal) in self.outstanding.iter_mut().filter(|(zxid, _)| known < **zxid) {
             let logged = Logged { zxid: *zxid, txn: proposal.txn.clone() };
             let queued = syncing.queued.get_or_insert_default();
             queued.push(ToLearner::Proposal(logged));
@@ -110,7 +110,7 @@ impl<M: Machine> Leader<M> {
 
 /// `queuePacket`: behind whatever waits for the learner's first packet.
 pub(super) fn queue_packet<M: Machine>(
-    syncing: &mut BTreeMap<Link, Syncing<M>>,
+    syncing: &mut OrdMap<Link, Syncing<M>>,
     (link, packet): (Link, ToLearner<M>),
     turn: &mut Turn<'_, M>,
 ) {

@@ -5,12 +5,11 @@
 //! Modelled on: 3.8.4 `FastLeaderElection#totalOrderPredicate`, `#checkLeader`, `Vote#equals`,
 //! `QuorumPeer#updateElectionVote`, `QuorumCnxManager`; 3.9.4 is the same.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::collections::{OrdMap, OrdSet};
 use crate::protocols::zab::types::{Ballot, PeerState, Round, Sid, Vote};
 
 /// What was heard, by who said it.
-pub type Votes = BTreeMap<Sid, Vote>;
+pub type Votes = OrdMap<Sid, Vote>;
 
 /// How many election ports a server dials at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,7 +81,7 @@ fn agree(one: &Vote, other: &Vote) -> bool {
 
 /// `checkLeader`: another leader must have said itself that it leads; oneself must be of this
 /// round.
-fn believed(votes: &BTreeMap<Sid, Vote>, leader: Sid, vote_round: Round, me: (Sid, Round)) -> bool {
+fn believed(votes: &OrdMap<Sid, Vote>, leader: Sid, vote_round: Round, me: (Sid, Round)) -> bool {
     if leader == me.0 {
         return vote_round == me.1;
     }
@@ -90,7 +89,7 @@ fn believed(votes: &BTreeMap<Sid, Vote>, leader: Sid, vote_round: Round, me: (Si
 }
 
 /// Who of `votes` agrees with `vote`.
-pub fn agreeing(votes: &Votes, vote: &Vote, agree: fn(&Vote, &Vote) -> bool) -> BTreeSet<Sid> {
+pub fn agreeing(votes: &Votes, vote: &Vote, agree: fn(&Vote, &Vote) -> bool) -> OrdSet<Sid> {
     votes.iter().filter(|(_, cast)| agree(vote, cast)).map(|(sid, _)| *sid).collect()
 }
 
@@ -132,7 +131,7 @@ mod tests {
     fn another_leader_is_believed_only_out_of_its_own_mouth() {
         let vote =
             |state| Vote { ballot: ballot(1, 5, 2), round: Round(4), state, versioned: true };
-        let mut votes = BTreeMap::from([(Sid(3), vote(PeerState::Following))]);
+        let mut votes = OrdMap::from([(Sid(3), vote(PeerState::Following))]);
         let me = (Sid(1), Round(4));
         assert!(!believed(&votes, Sid(2), Round(4), me));
         votes.insert(Sid(2), vote(PeerState::Leading));

@@ -4,17 +4,16 @@
 //! Never here: random schedules (`mod`).
 //! Modelled on: reference/zookeeper.md 8; upstream's bugs lie within two crashes of an election.
 
-use std::collections::BTreeMap;
-
 use super::super::rules::Rules;
 use super::options;
 use super::world::{Blow, Options, World};
+use crate::collections::OrdMap;
 
 /// What went wrong, in how many schedules.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Verdict {
     schedules: u64,
-    wrongs: BTreeMap<&'static str, u64>,
+    wrongs: OrdMap<&'static str, u64>,
     /// The first schedule that goes wrong is enough.
     first_only: bool,
 }

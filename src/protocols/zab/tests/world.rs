@@ -6,8 +6,6 @@
 //! Never here: the engine.
 //! Modelled on: reference/zookeeper.md 8 (P1, P3, P4, P8, P9, P15).
 
-use std::collections::BTreeMap;
-
 use super::super::interface::{
     Effect, Input, Logged, Ticket, Timer, ToLeader, ToLearner, WriteKind,
 };
@@ -15,6 +13,7 @@ use super::super::peer::Peer;
 use super::super::rules::Rules;
 use super::super::types::{Epoch, Link, Notification, Settings, Sid, Zxid};
 use super::disk::{Counted, Disk};
+use crate::collections::OrdMap;
 use crate::engine::time::Monotonic;
 use crate::protocols::Outbox;
 
@@ -78,7 +77,7 @@ struct Server {
     peer: Option<Peer<Counted>>,
     disk: Disk,
     incarnation: u64,
-    timers: BTreeMap<Timer, u64>,
+    timers: OrdMap<Timer, u64>,
     port_open: bool,
     upstream: Option<Link>,
 }
@@ -88,17 +87,17 @@ pub(crate) struct World {
     options: Options,
     now: u64,
     sequence: u64,
-    events: BTreeMap<(u64, u64), (usize, u64, Event)>,
+    events: OrdMap<(u64, u64), (usize, u64, Event)>,
     servers: Vec<Server>,
     /// Learner, leader, latest arrival each way, whether open.
-    links: BTreeMap<Link, (usize, usize, [u64; 2], bool)>,
-    notified_last: BTreeMap<(usize, usize), u64>,
+    links: OrdMap<Link, (usize, usize, [u64; 2], bool)>,
+    notified_last: OrdMap<(usize, usize), u64>,
     rng: u64,
     links_made: u64,
     pub(crate) steps: u64,
     next_txn: u64,
     /// Reign to who established it.
-    established: BTreeMap<Epoch, usize>,
+    established: OrdMap<Epoch, usize>,
     /// The committed sequence.
     pub(crate) committed: Vec<(Zxid, u64)>,
     pub(crate) wrongs: Vec<String>,
@@ -123,15 +122,15 @@ impl World {
         let mut world = World {
             now: 0,
             sequence: 0,
-            events: BTreeMap::new(),
+            events: OrdMap::new(),
             servers: vec![Server::default(); 3],
-            links: BTreeMap::new(),
-            notified_last: BTreeMap::new(),
+            links: OrdMap::new(),
+            notified_last: OrdMap::new(),
             rng: options.seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1,
             links_made: 0,
             steps: 0,
             next_txn: 0,
-            established: BTreeMap::new(),
+            established: OrdMap::new(),
             committed: Vec::new(),
             wrongs: Vec::new(),
             leaves: Vec::new(),

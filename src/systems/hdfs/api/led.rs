@@ -4,9 +4,9 @@
 //! Never here: who changes the name (`systems::sites`), a verdict (`measure::split_brain`).
 //! Modelled on: DESIGN section 1, split brain.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Conn;
@@ -23,7 +23,7 @@ pub fn site_of(build: &mut Build<'_>, group: Option<&str>) -> ResourceName {
 pub struct Led {
     resource: ResourceName,
     /// By NameNode and DataNode: the first NameNode of its nameservice.
-    clusters: Arc<BTreeMap<ProcessId, ProcessId>>,
+    clusters: Arc<OrdMap<ProcessId, ProcessId>>,
     /// Who sent something last.
     heard: Option<ProcessId>,
 }

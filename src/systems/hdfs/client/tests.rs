@@ -4,13 +4,12 @@
 //! Never here: a real NameNode, a failover controller.
 //! Modelled on: hdfs-ha.md 5.2, 13; the calibration's workload.
 
-use std::collections::BTreeMap;
-
 use super::super::api::client_namenode::{FilePath, LISTING_LIMIT};
 use super::super::api::namenode_protocol::CLIENT_PORT;
 use super::super::keys;
 use super::*;
 use crate::clients::hadoop_ipc::{IpcServer, RemoteException, ServerAddress};
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::net::LinkClasses;
@@ -28,7 +27,7 @@ const FAULT_S: u64 = 30;
 struct NameNode {
     active_from: Option<SimDuration>,
     forgets: Vec<u64>,
-    namespace: BTreeMap<FilePath, FileStatus>,
+    namespace: OrdMap<FilePath, FileStatus>,
     ipc: Option<IpcServer<ClientNamenode>>,
 }
 
@@ -144,7 +143,7 @@ struct Stage {
     nn1: ProcessId,
     nn1_host: HostId,
     client: ProcessId,
-    ops: BTreeMap<OpId, Op>,
+    ops: OrdMap<OpId, Op>,
     audited: Vec<(OpId, bool)>,
     audit_ended: Option<[u64; 4]>,
 }
@@ -161,7 +160,7 @@ impl Stage {
         let later = nn2_active_ms.map(|ms| SimDuration::from_millis(FAULT_S * 1_000 + ms));
         let [nn1, nn2] = [("nn1", hosts[0], start), ("nn2", hosts[1], later)].map(
             |(name, host, active_from)| {
-                let (forgets, namespace) = (Vec::new(), BTreeMap::new());
+                let (forgets, namespace) = (Vec::new(), OrdMap::new());
                 let namenode = NameNode { active_from, forgets, namespace, ipc: None };
                 world.add_process(name, host, ProcessOptions::default(), Box::new(namenode))
             },
@@ -179,7 +178,7 @@ impl Stage {
             nn1,
             nn1_host: hosts[0],
             client,
-            ops: BTreeMap::new(),
+            ops: OrdMap::new(),
             audited: Vec::new(),
             audit_ended: None,
         }
@@ -371,7 +370,7 @@ fn the_audit_finds_what_the_service_forgot() {
     let config = nn1_first(stock(keys::HADOOP_3_4));
     let mut stage = Stage::new(&config, None, &[writers(4)], 5);
     let forgets = vec![3, 700, 1_999];
-    let (active_from, namespace) = (Some(SimDuration::ZERO), BTreeMap::new());
+    let (active_from, namespace) = (Some(SimDuration::ZERO), OrdMap::new());
     let leaky = NameNode { active_from, forgets: forgets.clone(), namespace, ipc: None };
     stage.world.install(stage.nn1, Box::new(leaky));
     stage.advance(0);

@@ -16,7 +16,6 @@ mod sending;
 mod service;
 pub(super) mod tags;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::copying::Copying;
@@ -30,6 +29,7 @@ use self::service::Service;
 use super::api::data_transfer::{Allocated, DATA_PORT, Data, DataTransfer, PoolBlock};
 use super::api::datanode_protocol::{DatanodeProtocol, Event, ReplicaState, Reported};
 use crate::clients::hadoop_ipc::client::IpcClient;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice;
 use crate::engine::distributions::exponential;
@@ -56,12 +56,12 @@ struct Node {
     services: Vec<Service>,
     ipc: IpcClient<DatanodeProtocol>,
     /// Blocks that are being written, by the connection from upstream.
-    receivers: BTreeMap<Conn, Receiver>,
+    receivers: OrdMap<Conn, Receiver>,
     copying: Vec<Copying>,
     recovering: Vec<Recovering>,
     /// Readers, until the disk has answered.
-    readers: BTreeMap<u64, (Conn, ProcessId, PoolBlock, u64)>,
-    sending: BTreeMap<u64, Sending>,
+    readers: OrdMap<u64, (Conn, ProcessId, PoolBlock, u64)>,
+    sending: OrdMap<u64, Sending>,
     /// Counts what waits for a timer or a disk.
     last: u64,
 }
@@ -110,11 +110,11 @@ impl Node {
             replicas: Replicas::load(setup, options.block_bytes, ctx),
             services: services.collect(),
             ipc: IpcClient::new(tags::IPC),
-            receivers: BTreeMap::new(),
+            receivers: OrdMap::new(),
             copying: Vec::new(),
             recovering: Vec::new(),
-            readers: BTreeMap::new(),
-            sending: BTreeMap::new(),
+            readers: OrdMap::new(),
+            sending: OrdMap::new(),
             last: 0,
             options: Arc::clone(options),
         }

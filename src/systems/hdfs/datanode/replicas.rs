@@ -6,10 +6,9 @@
 //! Left out: the data of copies that a DataNode had begun when it ended (RWR): they are no help to
 //! anybody.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::options::DataNodeSetup;
 use super::tags;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::volume::{FileName, Record};
@@ -63,10 +62,10 @@ impl Record for Entry {
 /// All copies, and where each lies on the disk.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Replicas {
-    finished: BTreeMap<PoolBlock, (Replica, usize)>,
-    open: BTreeMap<PoolBlock, Part>,
+    finished: OrdMap<PoolBlock, (Replica, usize)>,
+    open: OrdMap<PoolBlock, Part>,
     /// `RWR`: begun in an earlier life. Nobody goes on with these.
-    left_open: BTreeMap<PoolBlock, u64>,
+    left_open: OrdMap<PoolBlock, u64>,
 }
 
 /// What there is of a block that is being written.
@@ -100,7 +99,7 @@ impl Replicas {
             ctx.append_all(FILE, &all);
             ctx.sync(FILE, Tag::new(tags::FORMATTED));
         }
-        let (mut finished, mut left_open) = (BTreeMap::new(), BTreeMap::new());
+        let (mut finished, mut left_open) = (OrdMap::new(), OrdMap::new());
         let log = ctx.records::<Entry>(FILE).into_iter().flat_map(|log| log.iter());
         for (at, entry) in log.enumerate() {
             left_open.remove(&entry.block);
@@ -116,7 +115,7 @@ impl Replicas {
                 }
             }
         }
-        Replicas { finished, open: BTreeMap::new(), left_open }
+        Replicas { finished, open: OrdMap::new(), left_open }
     }
 
     pub(super) fn get(&self, block: PoolBlock) -> Option<Replica> {
@@ -209,7 +208,7 @@ impl Replicas {
     /// All that it has of a nameservice: a full report.
     pub(super) fn report(&self, pool: u32) -> Vec<Reported> {
         let all = self.finished.keys().chain(self.open.keys()).chain(self.left_open.keys());
-        let all: BTreeSet<PoolBlock> = all.filter(|block| block.pool == pool).copied().collect();
+        let all: OrdSet<PoolBlock> = all.filter(|block| block.pool == pool).copied().collect();
         let reported = |block: PoolBlock| {
             let (generation, state) = self.state_of(block)?;
             Some(Reported { copy: Allocated { block: block.block, generation }, state })

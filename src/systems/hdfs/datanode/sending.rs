@@ -99,7 +99,7 @@ impl Node {
 
     /// A reader's connection is gone, and what flowed to it.
     pub(super) fn stop_sending(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
-        for (_, sending) in self.sending.extract_if(.., |_, one| one.conn == conn) {
+        for (_, sending) in self.sending.extract(|_, one| one.conn == conn) {
             ctx.cancel(sending.timer);
             ctx.stop_flow(sending.flow);
         }

@@ -5,10 +5,10 @@
 //! Modelled on: Hadoop `qjournal/server/GetJournalEditServlet.java` (3.4.1).
 //! Left out: Jetty's thread pool; the file is read from the page cache, at no cost.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::HTTP_THROTTLE;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::log::Log;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag};
@@ -47,7 +47,7 @@ pub(super) struct HttpServer {
     period_bytes: u64,
     /// Counts pauses.
     pauses: u64,
-    connections: BTreeMap<Conn, Option<Body>>,
+    connections: OrdMap<Conn, Option<Body>>,
 }
 
 impl HttpServer {
@@ -55,7 +55,7 @@ impl HttpServer {
     pub(super) fn listen(rate: u64, ctx: &mut Ctx<'_>) -> HttpServer {
         ctx.listen::<JournalHttp>(Port(JOURNAL_HTTP_PORT));
         let period_bytes = if rate == 0 { u64::MAX } else { rate.div_ceil(2) };
-        HttpServer { period_bytes, pauses: 0, connections: BTreeMap::new() }
+        HttpServer { period_bytes, pauses: 0, connections: OrdMap::new() }
     }
 
     pub(super) fn on_connection(

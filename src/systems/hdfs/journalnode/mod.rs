@@ -6,7 +6,6 @@
 //! docs/MODELS.md, "journalnode".
 //! Left out: metrics, upgrade and rollback, access control.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::disk::{Files, Number};
@@ -19,6 +18,7 @@ use crate::clients::hadoop_ipc::client::IpcClient;
 use crate::clients::hadoop_ipc::server::{Incoming, IpcServer};
 use crate::clients::hadoop_ipc::waiting::Waiting;
 use crate::clients::hadoop_ipc::{CallOutcome, ConnectionKey, ServerAddress};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Port, Process, Resource, Tag};
 use crate::protocols::namenode::edit::Edit;
@@ -68,7 +68,7 @@ struct Node {
     server: IpcServer<QJournal>,
     http: HttpServer,
     peers: IpcClient<QJournal>,
-    journals: BTreeMap<JournalId, Held>,
+    journals: OrdMap<JournalId, Held>,
     calls: Waiting<Incoming<QJournal>>,
 }
 
@@ -146,7 +146,7 @@ impl Node {
                 .reading_up_to(options.data_length_max),
             http: HttpServer::listen(options.segment_rate, ctx),
             peers: IpcClient::new(PEER_CLIENT),
-            journals: BTreeMap::new(),
+            journals: OrdMap::new(),
             calls: Waiting::default(),
             setup,
             options,

@@ -8,9 +8,9 @@
 use super::shared_journal::SharedJournal;
 use super::{NameNode, tags};
 use crate::clients::hadoop_ipc::{Incoming, RemoteException, ReplyTo};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
-use crate::engine::small_map::SmallMap;
 use crate::protocols::namenode::transition::HaState;
 use crate::systems::hdfs::api::client_namenode::{ClientNamenode, ClientRequest, ClientResponse};
 
@@ -20,7 +20,7 @@ pub(super) struct Alignment {
     /// For edits that their callers have seen.
     held: Vec<Incoming<ClientNamenode>>,
     /// For the HA monitor.
-    probes: SmallMap<u64, ReplyTo>,
+    probes: OrdMap<u64, ReplyTo>,
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {

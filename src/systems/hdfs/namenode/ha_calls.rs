@@ -9,9 +9,9 @@ use super::shared_journal::SharedJournal;
 use super::{NameNode, local_journal, tags};
 use crate::clients::hadoop_ipc::RemoteException;
 use crate::clients::hadoop_ipc::server::{Incoming, ReplyTo};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
-use crate::engine::small_map::SmallMap;
 use crate::protocols::namenode::transition::{
     HaState, RequestSource, TransitionCheck, TransitionRefusal,
 };
@@ -25,7 +25,7 @@ use crate::systems::hdfs::api::namenode_protocol::{
 /// Calls that wait for the HA monitors.
 #[derive(Clone, Default)]
 pub(super) struct HaCalls {
-    waiting: SmallMap<u64, (ReplyTo, HaRequest)>,
+    waiting: OrdMap<u64, (ReplyTo, HaRequest)>,
     last: u64,
     /// The one that holds the handler of the lifeline port.
     on_lifeline: Option<ReplyTo>,

@@ -4,12 +4,12 @@
 //! Never here: sending images (`checkpointing`).
 //! Modelled on: Hadoop `ImageServlet`, `TransferFsImage`, `IsNameNodeActiveServlet` (3.4.1).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::shared_journal::SharedJournal;
 use super::storage::{self, ImageRecord};
 use super::{NameNode, local_journal, marks, tags};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::flow::FlowProgress;
 use crate::engine::id::{FlowId, ProcessId};
@@ -25,10 +25,10 @@ use crate::systems::hdfs::image_transfer::Bodies;
 /// The HTTP server.
 #[derive(Clone, Default)]
 pub(super) struct Http {
-    connections: BTreeMap<Conn, ProcessId>,
+    connections: OrdMap<Conn, ProcessId>,
     bodies: Bodies,
     /// `currentlyDownloadingCheckpoints`: who sends the image of which transaction.
-    receiving: BTreeMap<u64, Conn>,
+    receiving: OrdMap<u64, Conn>,
     /// When the newest image came to this volume, in this life.
     pub(super) checkpoint_at: Monotonic,
 }

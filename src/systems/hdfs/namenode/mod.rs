@@ -47,9 +47,9 @@ use self::journals::{Ended, Journals};
 use self::options::Options;
 use self::shared_journal::{JournalEvent, SharedJournal};
 use crate::clients::hadoop_ipc::server::IpcServer;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{ConnEvent, Gate, Input, Process, Resource, Tag};
-use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimDuration;
 use crate::history::{ContentHash, Fact, Position, Role, Term};
 use crate::protocols::namenode::edit::Edit;
@@ -121,7 +121,7 @@ pub struct NameNode<S> {
     tail: tailing::TailThread,
     loader: loading::Loader,
     checkpointer: checkpointing::CheckpointThread,
-    calls: SmallMap<u64, ClientCall>,
+    calls: OrdMap<u64, ClientCall>,
     calls_last: u64,
     alignment: alignment::Alignment,
     /// Calls that hold the namesystem lock and wait for room in the edit queue: at most one.
@@ -165,7 +165,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             tail: tailing::TailThread::new(),
             loader: loading::Loader::default(),
             checkpointer: checkpointing::CheckpointThread::default(),
-            calls: SmallMap::new(),
+            calls: OrdMap::new(),
             calls_last: 0,
             alignment: alignment::Alignment::default(),
             blocked: VecDeque::new(),

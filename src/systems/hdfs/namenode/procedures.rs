@@ -5,8 +5,6 @@
 //! Modelled on: Hadoop `FSNamesystem.startActiveServices/stopActiveServices/rollEditLog`,
 //! `FSEditLog.openForWrite/rollEditLog` (3.4.1).
 
-use std::collections::BTreeMap;
-
 use super::client_calls::Waiter;
 use super::journals::Work;
 use super::loading::Purpose;
@@ -14,6 +12,7 @@ use super::shared_journal::SharedJournal;
 use super::{NameNode, ROLE_ACTIVE, local_journal, marks, tags};
 use crate::clients::hadoop_ipc::RemoteException;
 use crate::clients::hadoop_ipc::server::ReplyTo;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
@@ -79,7 +78,7 @@ struct Running {
 /// Procedures that wait for the namesystem lock, and the one that holds it.
 #[derive(Clone, Default)]
 pub(super) struct Procedures {
-    running: BTreeMap<ProcedureId, Running>,
+    running: OrdMap<ProcedureId, Running>,
     last: ProcedureId,
     current: Option<ProcedureId>,
     /// Waits for a thread to end.

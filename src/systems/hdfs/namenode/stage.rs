@@ -4,14 +4,13 @@
 //! Never here: what must hold (the tests').
 //! Modelled on: etcd/raft's interaction tests.
 
-use std::collections::BTreeMap;
-
 use super::shared_journal::SharedJournal;
 use super::{ImageSource, NameNode, NameNodeSetup, SHARED_JOURNAL_TAGS};
 use crate::clients::hadoop_ipc::client::IpcClient;
 use crate::clients::hadoop_ipc::{
     Attempt, CallId, CallOutcome, CallPolicy, ConnectionKey, RemoteException, ServerAddress,
 };
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -63,9 +62,9 @@ struct Operator {
     ha: IpcClient<HaService>,
     client: IpcClient<ClientNamenode>,
     policy: Option<CallPolicy>,
-    asked: BTreeMap<(bool, CallId), u64>,
+    asked: OrdMap<(bool, CallId), u64>,
     /// The calls of clients, by the line that made them.
-    calls: BTreeMap<u64, CallId>,
+    calls: OrdMap<u64, CallId>,
 }
 
 /// What the operator hears: 0 ok, 1 a negative answer, 2 standby, 3 retriable, 4 other, 5 no
@@ -197,7 +196,7 @@ pub(super) struct Stage {
     operator: ProcessId,
     script: Vec<(SimDuration, ProcessId, Order)>,
     heard: Vec<String>,
-    codes: BTreeMap<u64, u64>,
+    codes: OrdMap<u64, u64>,
 }
 
 pub(super) fn config() -> Config {
@@ -292,7 +291,7 @@ impl Stage {
         let journals = journals.iter().map(|name| reserve(name)).collect();
         let namenodes = ["nn1", "nn2"].map(&mut reserve);
         let operator = reserve("operator");
-        let (script, heard, codes) = (Vec::new(), Vec::new(), BTreeMap::new());
+        let (script, heard, codes) = (Vec::new(), Vec::new(), OrdMap::new());
         Stage { world, namenodes, journals, operator, script, heard, codes }
     }
 
@@ -332,8 +331,8 @@ impl Stage {
             ha: IpcClient::new(10),
             client: IpcClient::new(20),
             policy: Some(CallPolicy::generic(&Config::stock(HADOOP_3_4)).with_retries(0, 0)),
-            asked: BTreeMap::new(),
-            calls: BTreeMap::new(),
+            asked: OrdMap::new(),
+            calls: OrdMap::new(),
         };
         self.world.install(self.operator, Box::new(operator));
     }

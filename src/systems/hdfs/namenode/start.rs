@@ -6,7 +6,6 @@
 //! (3.4.1).
 //! Left out: saving the namespace at start when the image is stale.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::loading::LoadEnd;
@@ -17,6 +16,7 @@ use super::shared_journal::SharedJournal;
 use super::storage::{self, ImageRecord};
 use super::{NameNode, Threads, local_journal, marks, tags};
 use crate::clients::hadoop_ipc::server::IpcServer;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Port, Tag};
 use crate::history::{Fact, Position};
@@ -112,7 +112,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// All edits after the image, of any directory.
     pub(super) fn recover_local_edits(&self, image: u64, ctx: &mut Ctx<'_>) -> Arc<[Edit]> {
-        let mut edits: BTreeMap<u64, Edit> = BTreeMap::new();
+        let mut edits: OrdMap<u64, Edit> = OrdMap::new();
         for directory in 0..self.journals.local_dirs() {
             local_journal::recover(directory, ctx);
             for (first, last) in local_journal::finalized(directory, ctx) {

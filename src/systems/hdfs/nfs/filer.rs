@@ -5,9 +5,10 @@
 //! Modelled on: an NFS 4 server with stable writes; duplicate requests are recognised by their
 //! transaction id as in a session's slot table.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Port, Process, Tag};
@@ -77,11 +78,11 @@ struct Pending {
 pub struct Filer {
     resource: ResourceName,
     directory: Directory,
-    connections: BTreeMap<Conn, ProcessId>,
-    pending: BTreeMap<u64, Pending>,
+    connections: OrdMap<Conn, ProcessId>,
+    pending: OrdMap<u64, Pending>,
     pending_last: u64,
     /// The newest results of each mount, by transaction id: the duplicate request cache.
-    answered: BTreeMap<ProcessId, VecDeque<(u64, NfsResult)>>,
+    answered: OrdMap<ProcessId, VecDeque<(u64, NfsResult)>>,
 }
 
 impl Filer {
@@ -90,10 +91,10 @@ impl Filer {
         Filer {
             resource,
             directory: Directory::default(),
-            connections: BTreeMap::new(),
-            pending: BTreeMap::new(),
+            connections: OrdMap::new(),
+            pending: OrdMap::new(),
             pending_last: 0,
-            answered: BTreeMap::new(),
+            answered: OrdMap::new(),
         }
     }
 

@@ -4,8 +4,7 @@
 //! Never here: what the calls are for.
 //! Modelled on: Linux `net/sunrpc` over TCP, `hard,timeo=600` (nfs(5)).
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
@@ -37,7 +36,7 @@ pub(super) struct Mount {
     tag_base: u32,
     link: Link,
     pause: SimDuration,
-    calls: BTreeMap<u64, NfsOp>,
+    calls: OrdMap<u64, NfsOp>,
     xid_last: u64,
     limit: Timer,
 }
@@ -49,7 +48,7 @@ impl Mount {
             tag_base,
             link: Link::Down,
             pause: RECONNECT_FIRST,
-            calls: BTreeMap::new(),
+            calls: OrdMap::new(),
             xid_last: 0,
             limit: Timer::NONE,
         }

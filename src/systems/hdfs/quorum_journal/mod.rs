@@ -5,7 +5,7 @@
 //! Modelled on: Hadoop `qjournal/client/QuorumJournalManager.java`, `IPCLoggerChannel.java`
 //! (3.4.1).
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use self::options::Options;
@@ -14,6 +14,7 @@ use crate::clients::hadoop_ipc::client::{IpcClient, TAG_KINDS};
 use crate::clients::hadoop_ipc::{
     CallId, CallOutcome, Completion, ConnectionKey, LocalFailure, ServerAddress,
 };
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Tag, Timer};
 use crate::history::{Fact, Term};
@@ -103,7 +104,7 @@ pub struct QuorumJournal {
     /// Counts writers; the present one has this number.
     writers: u64,
     /// Closed ones whose channels still have something to send.
-    closed: BTreeMap<u64, Writer<Edit>>,
+    closed: OrdMap<u64, Writer<Edit>>,
     /// Empty between two steps of the writer: room for what it asks.
     outbox: Outbox<writer::Ask<Edit>>,
     writer_timer: Timer,
@@ -127,7 +128,7 @@ impl QuorumJournal {
             calls: Vec::new(),
             writer: None,
             writers: 0,
-            closed: BTreeMap::new(),
+            closed: OrdMap::new(),
             outbox: Outbox::default(),
             writer_timer: Timer::NONE,
             selector: Selector::new(options.select),

@@ -4,7 +4,6 @@
 //! Never here: what the files are for.
 //! Modelled on: Hadoop `DFSClient`, `LeaseRenewer` (3.4.1).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::input::{Found, Handle, InputStream, Wanted};
@@ -14,6 +13,7 @@ use super::peer_cache::PeerCache;
 use super::{Namenodes, PAUSE, SILENCE, StreamOptions, tag_name};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::{Failure, ProxyId, RetryInvocationHandler};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::SimDuration;
@@ -52,11 +52,11 @@ pub struct DfsClient {
     /// Of each file system.
     renewals: [Option<CallId>; 2],
     /// File systems that are closed after one call, and the last one that was made.
-    brief: BTreeMap<CallId, ProxyId>,
+    brief: OrdMap<CallId, ProxyId>,
     last: ProxyId,
     peers: PeerCache,
     /// Files that stay open once they were read; none: each reader opens its own.
-    handles: Option<BTreeMap<FilePath, Handle>>,
+    handles: Option<OrdMap<FilePath, Handle>>,
 }
 
 impl DfsClient {
@@ -69,7 +69,7 @@ impl DfsClient {
             calls: RetryInvocationHandler::new(CALLS),
             open: OpenStreams::default(),
             renewals: [None; 2],
-            brief: BTreeMap::new(),
+            brief: OrdMap::new(),
             last: SOURCE,
             peers: PeerCache::default(),
             handles: None,
@@ -79,7 +79,7 @@ impl DfsClient {
     /// The same, whose files stay open once they were read.
     #[must_use]
     pub fn with_handles(self) -> DfsClient {
-        DfsClient { handles: Some(BTreeMap::new()), ..self }
+        DfsClient { handles: Some(OrdMap::new()), ..self }
     }
 
     /// The same with a second file system, to copy from.

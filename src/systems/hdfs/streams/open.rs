@@ -4,11 +4,10 @@
 //! Never here: what a stream does (`input`, `output`).
 //! Modelled on: -
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::input::{Found, InputStream};
 use super::output::OutputStream;
 use crate::clients::hadoop_ipc::CallId;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::process::Conn;
 
 /// A file that is written or read.
@@ -38,9 +37,9 @@ impl Stream {
 /// Streams by the key that their owner gave them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OpenStreams {
-    all: BTreeMap<u64, Box<Stream>>,
-    by_conn: BTreeMap<Conn, u64>,
-    over: BTreeSet<u64>,
+    all: OrdMap<u64, Box<Stream>>,
+    by_conn: OrdMap<Conn, u64>,
+    over: OrdSet<u64>,
 }
 
 impl OpenStreams {

@@ -22,7 +22,7 @@ mod tags;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 pub use record::{MARKS, NOTES};
@@ -40,6 +40,7 @@ use super::api::zkfc_protocol::ZkfcProtocol;
 use super::fencing::Fencer;
 use crate::clients::hadoop_ipc::{CallId, IpcClient, IpcServer};
 use crate::clients::zookeeper::{RequestId, ZkClientLib};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Resource, Tag, Timer};
 use crate::protocols::elector::{Controller, Election, Health, HealthMonitor, ServiceState};
@@ -87,14 +88,14 @@ struct Life {
     /// The delay timer's thread: rechecks that are due, the first of them under way.
     rechecks_due: u32,
     /// The handlers of the RPC server.
-    handlers: BTreeMap<u64, Handler>,
+    handlers: OrdMap<u64, Handler>,
     handlers_count: u64,
     last_attempt: Option<Attempt>,
 
     /// The client that the elector uses (`zkClient`); none: null.
     handle: Option<u32>,
     handles: u32,
-    requests: BTreeMap<RequestId, (Option<u32>, Asked)>,
+    requests: OrdMap<RequestId, (Option<u32>, Asked)>,
     first_event: Option<Timer>,
     /// What the elector asked of the controller, and the call that carries it out.
     callback: Option<Callback>,
@@ -174,12 +175,12 @@ impl Life {
             events: VecDeque::new(),
             events_busy: false,
             rechecks_due: 0,
-            handlers: BTreeMap::new(),
+            handlers: OrdMap::new(),
             handlers_count: 0,
             last_attempt: None,
             handle: None,
             handles: 0,
-            requests: BTreeMap::new(),
+            requests: OrdMap::new(),
             first_event: None,
             callback: None,
             callback_call: None,

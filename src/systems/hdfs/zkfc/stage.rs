@@ -4,7 +4,6 @@
 //! Never here: real NameNodes and ZooKeeper servers (the scenarios have them).
 //! Modelled on: the test bed of the calibration.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::Zkfc;
@@ -16,6 +15,7 @@ use crate::clients::hadoop_ipc_keys::HADOOP_3_4;
 use crate::clients::zookeeper::wire::{
     WatchKind, ZkAnswer, ZkClient, ZkError, ZkMessage, ZkRequest, ZkResult, ZnodeData, ZnodeStat,
 };
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::core::Life;
 use crate::engine::ctx::Ctx;
@@ -46,7 +46,7 @@ const SSH_PORT: Port = Port(22);
 struct Ensemble {
     /// Whether `/hadoop-ha/ns1` was made.
     formatted: bool,
-    sessions: BTreeMap<u64, Session>,
+    sessions: OrdMap<u64, Session>,
     lock: Option<(u64, ZnodeData)>,
     breadcrumb: Option<(u32, ZnodeData)>,
     watchers: Vec<Conn>,

@@ -5,21 +5,20 @@
 //! Modelled on: Impala `CatalogServiceCatalog`, `IncompleteTable`,
 //! `CatalogOpExecutor.addTableIfNotRemovedLater`.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::super::table_names::TableNames;
 use super::super::topic::{Known, Topic};
+use crate::collections::{OrdMap, OrdSet};
 use crate::systems::hms::api::TableName;
 
 /// The cache.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Metadata {
     /// Names of tables by database, without the stock ones.
-    names: BTreeMap<u32, TableNames>,
+    names: OrdMap<u32, TableNames>,
     /// Definitions of those that somebody has needed.
-    loaded: BTreeMap<TableName, u64>,
+    loaded: OrdMap<TableName, u64>,
     /// Own changes whose events are still to come.
-    own: BTreeSet<TableName>,
+    own: OrdSet<TableName>,
     /// `lastSyncedEventId`; none: nothing is listed yet.
     pub synced: Option<u64>,
 }

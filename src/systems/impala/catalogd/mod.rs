@@ -10,13 +10,14 @@ mod loading;
 mod metadata;
 mod threads;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService};
 use super::subscriber::Subscriber;
 use super::system::{CATALOG_ACTIVE, CAUGHT_UP, RESET};
 use super::topic::Topic;
 use crate::clients::metastore::{Called, MetaStoreOptions};
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
@@ -101,12 +102,12 @@ pub(super) struct Catalogd {
     /// Fetches that wait for others to end.
     fetches: VecDeque<(Conn, CatalogMessage)>,
     /// Fetches that wait for a table.
-    loading: BTreeMap<TableName, Vec<Conn>>,
+    loading: OrdMap<TableName, Vec<Conn>>,
     /// Tables that wait for a thread.
     to_load: VecDeque<TableName>,
     /// By the number of its thread: a definition whose files are being listed.
-    definitions: BTreeMap<usize, u64>,
-    coordinators: BTreeSet<Conn>,
+    definitions: OrdMap<usize, u64>,
+    coordinators: OrdSet<Conn>,
 }
 
 fn version(ctx: &Ctx<'_>) -> u64 {
@@ -130,10 +131,10 @@ impl Catalogd {
             invalidates: Vec::new(),
             synced: Vec::new(),
             fetches: VecDeque::new(),
-            loading: BTreeMap::new(),
+            loading: OrdMap::new(),
             to_load: VecDeque::new(),
-            definitions: BTreeMap::new(),
-            coordinators: BTreeSet::new(),
+            definitions: OrdMap::new(),
+            coordinators: OrdSet::new(),
             options,
         }
     }

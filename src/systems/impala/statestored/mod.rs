@@ -13,7 +13,6 @@ mod pair;
 mod priority_topics;
 mod shared;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::api::{
@@ -24,6 +23,7 @@ use super::call::{Called, Caller};
 use super::system::{ACTIVE, GONE, REMOVED};
 use super::threads::Threads;
 use super::topic::Topic;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
@@ -120,12 +120,12 @@ pub(super) struct Statestored {
     /// It is active. Its terms in the history are its lives: a clock may be set back.
     active_since: Option<Term>,
     stands_by: Option<Term>,
-    subscribers: BTreeMap<u64, Subscriber>,
+    subscribers: OrdMap<u64, Subscriber>,
     last: u64,
     /// Who is a member, and which registration says so.
-    members: BTreeMap<ProcessId, u64>,
+    members: OrdMap<ProcessId, u64>,
     /// `impala-request-queue`
-    loads: BTreeMap<ProcessId, Load>,
+    loads: OrdMap<ProcessId, Load>,
     version: u64,
     heartbeats: Threads,
     updates: Threads,
@@ -137,7 +137,7 @@ pub(super) struct Statestored {
     catalog: Topic,
     topics: Threads,
     /// Who has connected, and to which port.
-    inbound: BTreeMap<Conn, (Port, ProcessId)>,
+    inbound: OrdMap<Conn, (Port, ProcessId)>,
 }
 
 impl Statestored {
@@ -148,10 +148,10 @@ impl Statestored {
             shared: None,
             active_since: None,
             stands_by: None,
-            subscribers: BTreeMap::new(),
+            subscribers: OrdMap::new(),
             last: 0,
-            members: BTreeMap::new(),
-            loads: BTreeMap::new(),
+            members: OrdMap::new(),
+            loads: OrdMap::new(),
             version: 0,
             heartbeats: options.heartbeats.clone(),
             updates: options.updates.clone(),
@@ -160,7 +160,7 @@ impl Statestored {
             catalogd: Threads::new(1, ROLE_MAX, CATALOGD_OVER),
             catalog: Topic::default(),
             topics: options.topics.clone(),
-            inbound: BTreeMap::new(),
+            inbound: OrdMap::new(),
             options,
         }
     }

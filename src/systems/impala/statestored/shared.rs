@@ -6,11 +6,12 @@
 //! that operators have drawn: one name, one state, one who may write.
 //! Left out: a token by which subscribers could tell an old holder from the new one.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use crate::clients::zookeeper::wire::{WatchKind, ZkAnswer, ZkError, ZkResult};
 use crate::clients::zookeeper::wire::{ZnodeData, ZnodeMode, ZnodePath};
 use crate::clients::zookeeper::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
@@ -50,7 +51,7 @@ impl Kept {
 #[derive(Clone, Debug, Default)]
 pub(super) struct State {
     /// By registration.
-    pub subscribers: BTreeMap<u64, Kept>,
+    pub subscribers: OrdMap<u64, Kept>,
     pub catalogd: Option<ActiveCatalogd>,
 }
 
@@ -73,7 +74,7 @@ enum Stage {
     Looks(RequestId),
     Lists(RequestId),
     /// Some answers are missing; none: the catalogd's.
-    Reads(BTreeMap<RequestId, Option<u64>>),
+    Reads(OrdMap<RequestId, Option<u64>>),
     Holds,
 }
 
@@ -195,7 +196,7 @@ impl Shared {
             (Stage::Looks(asked), Ok(_)) if *asked == id => self.told.push_back(Told::StandBy),
             (Stage::Looks(asked), Err(ZkError::NoNode)) if *asked == id => self.lock(ctx),
             (Stage::Lists(asked), Ok(ZkAnswer::Children(names, _))) if *asked == id => {
-                let mut open = BTreeMap::new();
+                let mut open = OrdMap::new();
                 open.insert(self.zookeeper.get_data(&CATALOGD.into(), false, ctx), None);
                 for registration in names.iter().filter_map(|name| name.parse().ok()) {
                     let id = self.zookeeper.get_data(&path(registration), false, ctx);

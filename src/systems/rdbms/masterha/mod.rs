@@ -11,12 +11,12 @@
 mod failover;
 pub(super) mod node;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::api::{Reply, Row, Statement, Status, Transaction};
 use super::instances::{Instances, Said};
 use super::masterha_keys as keys;
+use crate::collections::OrdSet;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -176,7 +176,7 @@ pub(super) struct Masterha {
     is_put: bool,
     checks: Checks,
     /// Who has not answered yet, and what the others said.
-    awaited: BTreeSet<usize>,
+    awaited: OrdSet<usize>,
     said: Vec<Option<Reply>>,
     /// What the dead primary's log has and no replica has.
     rescued: Vec<Transaction>,
@@ -195,7 +195,7 @@ impl Masterha {
             pings: 0,
             is_put: false,
             checks: Checks::default(),
-            awaited: BTreeSet::new(),
+            awaited: OrdSet::new(),
             said: vec![None; options.servers.len()],
             rescued: Vec::new(),
             options: Arc::new(options),

@@ -6,10 +6,9 @@
 //! `samples/scripts/power_manager` (`stopssh`).
 //! Left out: binary logs as files, whose headers and formats need care.
 
-use std::collections::BTreeMap;
-
 use super::super::api::{MYSQL_PORT, MySql, Transaction};
 use super::super::server::BINLOG;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
@@ -95,14 +94,14 @@ pub(in super::super) struct Node {
     /// Of a login and a command.
     span: SimDuration,
     count: u64,
-    running: BTreeMap<u64, (Conn, Script)>,
+    running: OrdMap<u64, (Conn, Script)>,
     /// Attempts to reach a server, by command: for whom, over what, until when.
-    knocks: BTreeMap<u64, (Conn, Conn, Timer)>,
+    knocks: OrdMap<u64, (Conn, Conn, Timer)>,
 }
 
 impl Node {
     pub(in super::super) const fn new(span: SimDuration) -> Node {
-        Node { span, count: 0, running: BTreeMap::new(), knocks: BTreeMap::new() }
+        Node { span, count: 0, running: OrdMap::new(), knocks: OrdMap::new() }
     }
 
     fn run(&mut self, number: u64, conn: Conn, script: Script, ctx: &mut Ctx<'_>) {
@@ -191,7 +190,7 @@ pub(super) struct Shells {
     /// The kind of its timers.
     over: u32,
     last: u64,
-    open: BTreeMap<Conn, (u64, Script, Timer)>,
+    open: OrdMap<Conn, (u64, Script, Timer)>,
 }
 
 /// A script, and how it ended; none: its host cannot be reached.
@@ -199,7 +198,7 @@ pub(super) type Ran = (Script, Option<Exit>);
 
 impl Shells {
     pub(super) const fn new(connect_max: SimDuration, over: u32) -> Shells {
-        Shells { connect_max, over, last: 0, open: BTreeMap::new() }
+        Shells { connect_max, over, last: 0, open: OrdMap::new() }
     }
 
     pub(super) fn run(&mut self, node: ProcessId, script: Script, ctx: &mut Ctx<'_>) {

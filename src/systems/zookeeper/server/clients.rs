@@ -5,8 +5,7 @@
 //! Modelled on: ZooKeeper 3.8.4 `ZooKeeperServer#processConnectRequest`, `NIOServerCnxn`.
 //! Left out: the reaper of silent connections, `globalOutstandingLimit`, passwords.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Timer};
@@ -38,12 +37,12 @@ pub(super) struct Client {
 /// The client port and what stands behind it. All volatile.
 #[derive(Clone, Default)]
 pub(super) struct Clients {
-    pub(super) conns: BTreeMap<Conn, Client>,
-    pub(super) of_session: BTreeMap<SessionId, Conn>,
-    pub(super) of_watcher: BTreeMap<WatcherId, Conn>,
+    pub(super) conns: OrdMap<Conn, Client>,
+    pub(super) of_session: OrdMap<SessionId, Conn>,
+    pub(super) of_watcher: OrdMap<WatcherId, Conn>,
     watchers_made: u64,
     pub(super) next_session: SessionId,
-    revalidating: BTreeMap<SessionId, Conn>,
+    revalidating: OrdMap<SessionId, Conn>,
     pub(super) commit: CommitProcessor<Asked>,
     pub(super) watches: Watches,
     pub(super) prep: Prep,
@@ -53,7 +52,7 @@ pub(super) struct Clients {
     /// A learner's.
     pub(super) touched: TouchTable,
     /// A leader's: learners' `sync()`s by the proposal whose commit answers them.
-    pub(super) syncs: BTreeMap<Zxid, Vec<(Link, SessionId, Cxid)>>,
+    pub(super) syncs: OrdMap<Zxid, Vec<(Link, SessionId, Cxid)>>,
 }
 
 impl Clients {

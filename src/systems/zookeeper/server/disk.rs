@@ -4,10 +4,9 @@
 //! Never here: the protocol's view of the volume (`files`).
 //! Modelled on: ZooKeeper 3.8.4 `FileTxnLog#append`, `#commit`, `FileTxnSnapLog#save`.
 
-use std::collections::BTreeMap;
-
 use std::sync::Arc;
 
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{DiskOutcome, Tag};
 use crate::engine::volume::FileName;
@@ -48,7 +47,7 @@ pub(super) struct DiskEnd {
     /// The newest reign that the server took part in.
     term: Term,
     unsynced: Vec<Stored>,
-    writes: BTreeMap<u64, Write>,
+    writes: OrdMap<u64, Write>,
     writes_begun: u64,
 }
 

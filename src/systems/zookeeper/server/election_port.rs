@@ -4,8 +4,9 @@
 //! Never here: who keeps a connection (`protocols::zab::connections`), votes.
 //! Modelled on: ZooKeeper 3.8.4 `QuorumCnxManager`, `FastLeaderElection.Messenger`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::engine::time::Monotonic;
@@ -21,10 +22,10 @@ use super::{HOP, ZooKeeperServer, kind};
 #[derive(Clone)]
 pub(super) struct ElectionEnd {
     pub(super) connections: Connections,
-    conns: BTreeMap<Link, Conn>,
-    links: BTreeMap<Conn, Link>,
+    conns: OrdMap<Link, Conn>,
+    links: OrdMap<Conn, Link>,
     links_made: u64,
-    dials: BTreeMap<Sid, (Conn, Timer)>,
+    dials: OrdMap<Sid, (Conn, Timer)>,
     /// Between the socket and the election.
     hops: VecDeque<Notification>,
     hop_due: Monotonic,
@@ -34,10 +35,10 @@ impl ElectionEnd {
     pub(super) fn new(options: &ServerOptions) -> ElectionEnd {
         ElectionEnd {
             connections: Connections::new(&options.zab, options.rules.election),
-            conns: BTreeMap::new(),
-            links: BTreeMap::new(),
+            conns: OrdMap::new(),
+            links: OrdMap::new(),
             links_made: 0,
-            dials: BTreeMap::new(),
+            dials: OrdMap::new(),
             hops: VecDeque::new(),
             hop_due: Monotonic::default(),
         }

@@ -18,12 +18,12 @@ mod roles;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use crate::collections::OrdMap;
 use crate::engine::Pings;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::distributions::Latency;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
-use crate::engine::small_map::SmallMap;
 use crate::engine::time::SimDuration;
 use crate::protocols::Outbox;
 use crate::protocols::zab::{self, Link, Peer};
@@ -75,7 +75,7 @@ pub struct ZooKeeperServer {
     options: Arc<ServerOptions>,
     /// None until the process has started and loaded.
     peer: Option<Box<Peer<DataTree>>>,
-    timers: SmallMap<zab::Timer, Timer>,
+    timers: OrdMap<zab::Timer, Timer>,
     /// Of the role that begins or ends: bind, load, start, shut down.
     stage: Timer,
     serving: Serving,
@@ -104,7 +104,7 @@ impl ZooKeeperServer {
             disk: DiskEnd::default(),
             clients: Clients::default(),
             peer: None,
-            timers: SmallMap::new(),
+            timers: OrdMap::new(),
             stage: Timer::NONE,
             serving: Serving::Nobody,
             proposed: false,

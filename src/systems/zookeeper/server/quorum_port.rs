@@ -4,8 +4,7 @@
 //! Never here: what a packet makes the protocol do.
 //! Modelled on: ZooKeeper 3.8.4 `LearnerHandler#run`, `Learner#processPacket`.
 
-use std::collections::BTreeMap;
-
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Slot, Tag};
 use crate::protocols::zab::{self, Link, Sid, ToLeader, ToLearner};
@@ -23,8 +22,8 @@ pub(super) struct QuorumEnd {
     upstream: Option<(Conn, bool)>,
     /// The role has tried to connect.
     pub(super) dialled: bool,
-    conns: BTreeMap<Link, Conn>,
-    links: BTreeMap<Conn, Link>,
+    conns: OrdMap<Link, Conn>,
+    links: OrdMap<Conn, Link>,
     links_made: u64,
 }
 

@@ -5,11 +5,10 @@
 //! Modelled on: Hadoop `NameNodeRpcServer`, `FSNamesystem.handleHeartbeat`,
 //! `BlockReportProcessingThread` (3.4.1): heartbeats share the lock, all else has it alone.
 
-use std::collections::BTreeMap;
-
 use super::Blocks;
 use crate::clients::hadoop_ipc::RemoteException;
 use crate::clients::hadoop_ipc::server::{Incoming, IpcServer, ReplyTo};
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag};
 use crate::engine::time::SimDuration;
@@ -37,7 +36,7 @@ struct DatanodeCall {
 #[derive(Clone, Default)]
 pub(super) struct DatanodeCalls {
     server: Option<IpcServer<DatanodeProtocol>>,
-    under_way: BTreeMap<u64, DatanodeCall>,
+    under_way: OrdMap<u64, DatanodeCall>,
     last: u64,
 }
 

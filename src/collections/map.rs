@@ -1,0 +1,538 @@
+//! Map: entries in one sorted vector, and in several once they are many.
+//!
+//! Here: the search, which looks at the end first, since most keys count up; splitting a chunk.
+//! Never here: merging chunks: one goes when it is empty.
+//! Modelled on: `std::collections::BTreeMap`; Boost's `flat_map`; Python's `sortedcontainers`.
+
+use std::borrow::Borrow;
+use std::cmp::Ordering;
+use std::hash::{Hash, Hasher};
+use std::ops::{Bound, Index, RangeBounds};
+use std::{fmt, mem, slice, vec};
+
+use super::iter::{Entries, Keys, Values};
+
+/// No more is moved aside for one entry, unless eight entries are larger.
+const CHUNK_BYTES: usize = 2_048;
+/// So many entries are looked at one by one.
+const SCAN_MAX: usize = 12;
+
+type Chunk<K, V> = Vec<(K, V)>;
+/// The number of a chunk, and of an entry in it.
+type Place = (usize, usize);
+
+/// Entries that are lent.
+pub type Iter<'a, K, V> = Entries<slice::Iter<'a, (K, V)>, slice::Iter<'a, Chunk<K, V>>>;
+/// Entries whose values may be changed.
+pub type IterMut<'a, K, V> = Entries<slice::IterMut<'a, (K, V)>, slice::IterMut<'a, Chunk<K, V>>>;
+/// Entries that are given away.
+pub type IntoIter<K, V> = Entries<vec::IntoIter<(K, V)>, vec::IntoIter<Chunk<K, V>>>;
+
+/// An ordered map that is quickest with few entries.
+#[derive(Clone)]
+pub struct OrdMap<K, V> {
+    /// None is empty; all keys of one lie below those of the next.
+    lower: Vec<Chunk<K, V>>,
+    /// The chunk of the highest keys; empty only if the map is.
+    top: Chunk<K, V>,
+    len: usize,
+}
+
+impl<K, V> OrdMap<K, V> {
+    /// An empty one.
+    #[inline]
+    pub const fn new() -> Self {
+        OrdMap { lower: Vec::new(), top: Vec::new(), len: 0 }
+    }
+
+    /// How many entries there are.
+    #[inline]
+    pub const fn len(&self) -> usize {
+        self.len
+    }
+
+    /// Whether there is none.
+    #[inline]
+    pub const fn is_empty(&self) -> bool {
+        self.len == 0
+    }
+
+    /// Takes all out.
+    pub fn clear(&mut self) {
+        self.lower.clear();
+        self.top.clear();
+        self.len = 0;
+    }
+
+    /// All entries, in order of keys.
+    #[inline]
+    pub fn iter(&self) -> Iter<'_, K, V> {
+        Entries { front: [].iter(), middle: self.lower.iter(), back: self.top.iter() }
+    }
+
+    /// The same, with values to be changed.
+    #[inline]
+    pub fn iter_mut(&mut self) -> IterMut<'_, K, V> {
+        Entries { front: [].iter_mut(), middle: self.lower.iter_mut(), back: self.top.iter_mut() }
+    }
+
+    /// All keys, in order.
+    #[inline]
+    pub fn keys(&self) -> Keys<Iter<'_, K, V>> {
+        Keys(self.iter())
+    }
+
+    /// The same, given away.
+    pub fn into_keys(self) -> Keys<IntoIter<K, V>> {
+        Keys(self.into_iter())
+    }
+
+    /// All values, in order of keys.
+    #[inline]
+    pub fn values(&self) -> Values<Iter<'_, K, V>> {
+        Values(self.iter())
+    }
+
+    /// The same, to be changed.
+    #[inline]
+    pub fn values_mut(&mut self) -> Values<IterMut<'_, K, V>> {
+        Values(self.iter_mut())
+    }
+
+    /// The same, given away.
+    pub fn into_values(self) -> Values<IntoIter<K, V>> {
+        Values(self.into_iter())
+    }
+
+    /// The entry of the lowest key.
+    #[inline]
+    pub fn first_key_value(&self) -> Option<(&K, &V)> {
+        self.iter().next()
+    }
+
+    /// The entry of the highest key.
+    #[inline]
+    pub fn last_key_value(&self) -> Option<(&K, &V)> {
+        self.iter().next_back()
+    }
+
+    /// Takes the lowest key out.
+    pub fn pop_first(&mut self) -> Option<(K, V)> {
+        if self.is_empty() { None } else { Some(self.take((0, 0))) }
+    }
+
+    /// Takes out all that `keep` refuses; it is asked in order of keys.
+    pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
+        for chunk in 0..self.lower.len() + 1 {
+            self.chunk_mut(chunk).retain_mut(|(key, value)| keep(key, value));
+        }
+        self.recount();
+    }
+
+    /// Takes out all that `goes` accepts, and gives them back in order of keys.
+    pub fn extract(&mut self, mut goes: impl FnMut(&K, &mut V) -> bool) -> Vec<(K, V)> {
+        let mut gone = Vec::new();
+        for chunk in 0..self.lower.len() + 1 {
+            gone.extend(self.chunk_mut(chunk).extract_if(.., |(key, value)| goes(key, value)));
+        }
+        self.recount();
+        gone
+    }
+
+    fn recount(&mut self) {
+        self.len = self.top.len();
+        if !self.lower.is_empty() {
+            self.lower.retain(|chunk| {
+                self.len += chunk.len();
+                !chunk.is_empty()
+            });
+            if self.top.is_empty() {
+                self.close(self.lower.len());
+            }
+        }
+    }
+
+    #[inline]
+    fn chunk(&self, chunk: usize) -> &[(K, V)] {
+        if chunk < self.lower.len() { &self.lower[chunk] } else { &self.top }
+    }
+
+    #[inline]
+    fn chunk_mut(&mut self, chunk: usize) -> &mut Chunk<K, V> {
+        if chunk < self.lower.len() { &mut self.lower[chunk] } else { &mut self.top }
+    }
+
+    #[inline]
+    fn at(&mut self, (chunk, nth): Place) -> &mut V {
+        &mut self.chunk_mut(chunk)[nth].1
+    }
+
+    fn put(&mut self, mut place: Place, entry: (K, V)) -> &mut V {
+        if self.chunk(place.0).len() == (CHUNK_BYTES / size_of::<(K, V)>().max(16)).max(8) {
+            place = self.split(place);
+        }
+        self.len += 1;
+        let chunk = self.chunk_mut(place.0);
+        chunk.insert(place.1, entry);
+        &mut chunk[place.1].1
+    }
+
+    /// Makes room at a place of a full chunk, and tells where that is now.
+    #[cold]
+    fn split(&mut self, (chunk, nth): Place) -> Place {
+        let full = self.chunk_mut(chunk);
+        // Keys that count up leave full chunks behind.
+        let cut = if nth == full.len() { nth } else { full.len() / 2 };
+        let upper = full.split_off(cut);
+        let lower = mem::replace(full, upper);
+        self.lower.insert(chunk, lower);
+        if nth < cut { (chunk, nth) } else { (chunk + 1, nth - cut) }
+    }
+
+    fn take(&mut self, (chunk, nth): Place) -> (K, V) {
+        self.len -= 1;
+        let entries = self.chunk_mut(chunk);
+        // `remove` calls `memmove` even for nothing.
+        let entry = match nth + 1 == entries.len() {
+            true => entries.pop().expect("it has this one"),
+            false => entries.remove(nth),
+        };
+        if entries.is_empty() && !self.is_empty() {
+            self.close(chunk);
+        }
+        entry
+    }
+
+    /// Gives up a chunk that has become empty.
+    #[cold]
+    fn close(&mut self, chunk: usize) {
+        if chunk < self.lower.len() {
+            self.lower.remove(chunk);
+        } else if let Some(next) = self.lower.pop() {
+            self.top = next;
+        }
+    }
+}
+
+impl<K: Ord, V> OrdMap<K, V> {
+    /// Where the key lies, or would.
+    #[inline]
+    fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Place, Place>
+    where
+        K: Borrow<Q>,
+    {
+        let chunk = self.lower.len();
+        let mut nth = self.top.len();
+        while 0 < nth {
+            match key.cmp(self.top[nth - 1].0.borrow()) {
+                Ordering::Greater => break,
+                Ordering::Equal => return Ok((chunk, nth - 1)),
+                Ordering::Less if 0 < chunk || SCAN_MAX < nth => return self.bisect(key),
+                Ordering::Less => nth -= 1,
+            }
+        }
+        Err((chunk, nth))
+    }
+
+    #[inline(never)]
+    fn bisect<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Place, Place>
+    where
+        K: Borrow<Q>,
+    {
+        let chunk = self.lower.partition_point(|chunk| chunk[chunk.len() - 1].0.borrow() < key);
+        match self.chunk(chunk).binary_search_by(|entry| entry.0.borrow().cmp(key)) {
+            Ok(nth) => Ok((chunk, nth)),
+            Err(nth) => Err((chunk, nth)),
+        }
+    }
+
+    /// Whether it has a key.
+    #[inline]
+    pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
+    where
+        K: Borrow<Q>,
+    {
+        self.place(key).is_ok()
+    }
+
+    /// The value under a key.
+    #[inline]
+    pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
+    where
+        K: Borrow<Q>,
+    {
+        let Ok((chunk, nth)) = self.place(key) else { return None };
+        Some(&self.chunk(chunk)[nth].1)
+    }
+
+    /// The same, to be changed.
+    #[inline]
+    pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
+    where
+        K: Borrow<Q>,
+    {
+        Some(self.at(self.place(key).ok()?))
+    }
+
+    /// Takes a key out.
+    pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
+    where
+        K: Borrow<Q>,
+    {
+        Some(self.take(self.place(key).ok()?).1)
+    }
+
+    /// Puts a value under a key; gives back what was there.
+    pub fn insert(&mut self, key: K, value: V) -> Option<V> {
+        match self.place(&key) {
+            Ok(place) => return Some(mem::replace(self.at(place), value)),
+            Err(place) => self.put(place, (key, value)),
+        };
+        None
+    }
+
+    /// The place of a key, whether it has a value or not.
+    #[inline]
+    pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
+        Entry { place: self.place(&key), map: self, key }
+    }
+
+    /// The entries whose keys lie in a range, in order; none if it ends before it begins.
+    pub fn range(&self, keys: impl RangeBounds<K>) -> Iter<'_, K, V> {
+        let cut = |key, is_behind| match self.place(key) {
+            Ok((chunk, nth)) if is_behind => (chunk, nth + 1),
+            Ok(place) | Err(place) => place,
+        };
+        let start = match keys.start_bound() {
+            Bound::Included(key) => cut(key, false),
+            Bound::Excluded(key) => cut(key, true),
+            Bound::Unbounded => (0, 0),
+        };
+        let end = start.max(match keys.end_bound() {
+            Bound::Included(key) => cut(key, true),
+            Bound::Excluded(key) => cut(key, false),
+            Bound::Unbounded => (self.lower.len(), self.top.len()),
+        });
+        let back = &self.chunk(end.0)[..end.1];
+        match self.lower[start.0..end.0].split_first() {
+            Some((front, middle)) => {
+                Entries { front: front[start.1..].iter(), middle: middle.iter(), back: back.iter() }
+            }
+            None => Entries { front: [].iter(), middle: [].iter(), back: back[start.1..].iter() },
+        }
+    }
+
+    /// Takes out a key and all above it.
+    pub fn split_off(&mut self, key: &K) -> Self {
+        let (Ok((chunk, nth)) | Err((chunk, nth))) = self.place(key);
+        let mut above = OrdMap { lower: self.lower.split_off(chunk), ..OrdMap::new() };
+        mem::swap(&mut self.top, &mut above.top);
+        self.top.extend(above.chunk_mut(0).drain(..nth));
+        self.recount();
+        above.recount();
+        above
+    }
+}
+
+/// Where a key lies in a map, or would.
+#[derive(Debug)]
+pub struct Entry<'a, K, V> {
+    map: &'a mut OrdMap<K, V>,
+    place: Result<Place, Place>,
+    key: K,
+}
+
+impl<'a, K, V> Entry<'a, K, V> {
+    /// Its value, which is made if there is none.
+    #[inline]
+    pub fn or_insert_with(self, make: impl FnOnce() -> V) -> &'a mut V {
+        match self.place {
+            Ok(place) => self.map.at(place),
+            Err(place) => self.map.put(place, (self.key, make())),
+        }
+    }
+
+    /// Its value; this one if there is none.
+    #[inline]
+    pub fn or_insert(self, value: V) -> &'a mut V {
+        self.or_insert_with(|| value)
+    }
+
+    /// Its value; the default if there is none.
+    #[inline]
+    pub fn or_default(self) -> &'a mut V
+    where
+        V: Default,
+    {
+        self.or_insert_with(V::default)
+    }
+
+    /// Changes its value, if there is one.
+    pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
+        if let Ok(place) = self.place {
+            change(self.map.at(place));
+        }
+        self
+    }
+}
+
+impl<K, V> Default for OrdMap<K, V> {
+    #[inline]
+    fn default() -> Self {
+        OrdMap::new()
+    }
+}
+
+impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for OrdMap<K, V> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.debug_map().entries(self).finish()
+    }
+}
+
+// Equal maps may be cut into other chunks: these are not derived.
+impl<K: PartialEq, V: PartialEq> PartialEq for OrdMap<K, V> {
+    fn eq(&self, other: &Self) -> bool {
+        self.len == other.len && self.iter().eq(other)
+    }
+}
+
+impl<K: Eq, V: Eq> Eq for OrdMap<K, V> {}
+
+impl<K: PartialOrd, V: PartialOrd> PartialOrd for OrdMap<K, V> {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        self.iter().partial_cmp(other)
+    }
+}
+
+impl<K: Ord, V: Ord> Ord for OrdMap<K, V> {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.iter().cmp(other)
+    }
+}
+
+impl<K: Hash, V: Hash> Hash for OrdMap<K, V> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.len.hash(state);
+        self.iter().for_each(|entry| entry.hash(state));
+    }
+}
+
+impl<K: Ord + Borrow<Q>, Q: Ord + ?Sized, V> Index<&Q> for OrdMap<K, V> {
+    type Output = V;
+
+    #[track_caller]
+    fn index(&self, key: &Q) -> &V {
+        self.get(key).expect("who indexes a map knows that it has the key")
+    }
+}
+
+impl<K: Ord, V> Extend<(K, V)> for OrdMap<K, V> {
+    fn extend<I: IntoIterator<Item = (K, V)>>(&mut self, entries: I) {
+        for (key, value) in entries {
+            self.insert(key, value);
+        }
+    }
+}
+
+impl<K: Ord, V> FromIterator<(K, V)> for OrdMap<K, V> {
+    fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
+        let mut map = OrdMap::new();
+        map.extend(entries);
+        map
+    }
+}
+
+impl<K: Ord, V, const N: usize> From<[(K, V); N]> for OrdMap<K, V> {
+    fn from(entries: [(K, V); N]) -> Self {
+        OrdMap::from_iter(entries)
+    }
+}
+
+impl<K, V> IntoIterator for OrdMap<K, V> {
+    type Item = (K, V);
+    type IntoIter = IntoIter<K, V>;
+
+    fn into_iter(self) -> IntoIter<K, V> {
+        let front = vec::IntoIter::default();
+        Entries { front, middle: self.lower.into_iter(), back: self.top.into_iter() }
+    }
+}
+
+impl<'a, K, V> IntoIterator for &'a OrdMap<K, V> {
+    type Item = (&'a K, &'a V);
+    type IntoIter = Iter<'a, K, V>;
+
+    #[inline]
+    fn into_iter(self) -> Iter<'a, K, V> {
+        self.iter()
+    }
+}
+
+impl<'a, K, V> IntoIterator for &'a mut OrdMap<K, V> {
+    type Item = (&'a K, &'a mut V);
+    type IntoIter = IterMut<'a, K, V>;
+
+    #[inline]
+    fn into_iter(self) -> IterMut<'a, K, V> {
+        self.iter_mut()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeMap;
+
+    /// Eight fill a chunk.
+    type Large = [u64; 31];
+
+    #[test]
+    fn it_answers_as_a_tree_does() {
+        let (mut map, mut tree) = (OrdMap::<u64, Large>::new(), BTreeMap::new());
+        let mut forms = Vec::new();
+        for nth in 0..30_000_u64 {
+            let mixed = |word: u64| (word ^ word >> 31).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+            let draw = |what: u64, below: u64| (mixed(mixed(8 * nth + what)) >> 32) % below;
+            let keys = if nth / 1_500 % 2 == 0 { 6 } else { 300 };
+            let (key, value) = (draw(0, keys) + nth / 50, [nth; 31]);
+            let is_old = |_: &u64, since: &mut Large| since[0] + key % 200 < nth;
+            match draw(1, 100) {
+                0 => assert!(map.split_off(&key).into_iter().eq(tree.split_off(&key))),
+                1 => (map, tree) = (map.split_off(&key), tree.split_off(&key)),
+                2 => assert_eq!(map.extract(is_old), Vec::from_iter(tree.extract_if(.., is_old))),
+                3 => {
+                    map.retain(|key, since| !is_old(key, since));
+                    tree.retain(|key, since| !is_old(key, since));
+                }
+                4..12 => assert_eq!(map.pop_first(), tree.pop_first()),
+                12..20 => {
+                    let last = tree.pop_last();
+                    assert_eq!(last.and_then(|(key, _)| Some((key, map.remove(&key)?))), last);
+                }
+                20..35 => assert_eq!(map.remove(&key), tree.remove(&key)),
+                35..70 => assert_eq!(map.insert(key, value), tree.insert(key, value)),
+                _ => assert_eq!(
+                    map.entry(key).and_modify(|old| old[1] += 1).or_insert(value),
+                    tree.entry(key).and_modify(|old| old[1] += 1).or_insert(value)
+                ),
+            }
+            assert_eq!((map.len(), map.get(&key)), (tree.len(), tree.get(&key)));
+            assert!(map.iter().eq(&tree) && map.values_mut().rev().eq(tree.values_mut().rev()));
+            assert_eq!(map, OrdMap::from_iter(tree.clone()), "however it is cut");
+
+            let bound = |what, key| match draw(what, 3) {
+                0 => Bound::Included(key),
+                1 => Bound::Excluded(key),
+                _ => Bound::Unbounded,
+            };
+            let range = (bound(2, key), bound(3, key + 1 + draw(4, keys)));
+            let (mut ours, mut theirs) = (map.range(range), tree.range(range));
+            for _ in 0..draw(5, 12) {
+                assert_eq!((ours.next(), ours.next_back()), (theirs.next(), theirs.next_back()));
+            }
+            assert!(ours.eq(theirs));
+            forms.push(map.lower.len());
+        }
+        assert!((0..12).all(|chunks| forms.contains(&chunks)));
+    }
+}
