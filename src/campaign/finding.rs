@@ -38,7 +38,8 @@ impl<'a> Workbench<'a> {
     /// Runs a case; `None`: it cannot be built, or a fault names somebody who is not in it.
     pub fn judge(&self, case: &Case) -> Option<Judged> {
         let run = self.warm(&case.sets);
-        let mut run = run.filter(|run| case.plan.iter().all(|fault| run.knows_all_of(fault)))?;
+        let fits = |run: &Session, fault: &Fault| run.knows_all_of(fault) && run.takes(&fault.kind);
+        let mut run = run.filter(|run| case.plan.iter().all(|fault| fits(run, fault)))?;
         run.add_faults(&[looked_after()]);
         run.add_faults(&case.plan);
         Some(run.judge())

@@ -207,8 +207,13 @@ impl PlanReader<'_> {
             let whom = Box::new(self.group_named(place, whom)?);
             return Ok(Group::Beside { role: owned(role), whom });
         }
+        let processes = || self.topology.into_iter().flat_map(|t| &t.processes);
         if let Some((kind, name)) = text.split_once(':') {
             let (group, known): (_, Option<Vec<&str>>) = match kind {
+                "process" => (
+                    Group::Process(owned(name)),
+                    Some(processes().map(|p| p.name.as_str()).collect()),
+                ),
                 "host" => (
                     Group::Host(owned(name)),
                     self.topology.map(|t| t.hosts.iter().map(|h| h.name.as_str()).collect()),
@@ -241,7 +246,6 @@ impl PlanReader<'_> {
                 Some(_) | None => Ok(group),
             };
         }
-        let processes = || self.topology.into_iter().flat_map(|t| &t.processes);
         let selector = self.words.selector(text);
         let role = self.words.role(text).map(|role| role.name);
         if let Some(needed) = selector.map(|selector| selector.role).or(role) {

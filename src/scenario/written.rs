@@ -52,12 +52,18 @@ fn span(span: SimDuration) -> String {
     format!("\"{}{unit}\"", ns / size)
 }
 
-fn group(group: &Group) -> String {
-    text(&name(group))
+fn group(group: &Group, words: &Vocabulary) -> String {
+    text(&name(group, words))
 }
 
-fn name(group: &Group) -> String {
+fn name(group: &Group, words: &Vocabulary) -> String {
+    let means_another = |name: &str| {
+        ["actor", "everything", Group::SERVERS].contains(&name)
+            || words.role(name).is_some()
+            || words.selector(name).is_some()
+    };
     match group {
+        Group::Process(name) if means_another(name) => format!("process:{name}"),
         Group::Selector(name) | Group::Role(name) | Group::Process(name) => name.clone(),
         Group::Host(name) => format!("host:{name}"),
         Group::Rack(name) => format!("rack:{name}"),
@@ -65,29 +71,32 @@ fn name(group: &Group) -> String {
         Group::Domain(name) => format!("domain:{name}"),
         Group::Region(name) => format!("region:{name}"),
         Group::RegionOf(site) => format!("region-of:{site}"),
-        Group::Beside { role, whom } => format!("{role}@{}", name(whom)),
+        Group::Beside { role, whom } => format!("{role}@{}", name(whom, words)),
         Group::Actor => "actor".to_string(),
         Group::Servers => "servers".to_string(),
         Group::Everything => "everything".to_string(),
     }
 }
 
-fn groups(all: &[Group]) -> String {
+fn groups(all: &[Group], words: &Vocabulary) -> String {
     match all {
-        [one] => group(one),
-        _ => format!("[{}]", all.iter().map(group).collect::<Vec<_>>().join(", ")),
+        [one] => group(one, words),
+        _ => {
+            format!("[{}]", all.iter().map(|one| group(one, words)).collect::<Vec<_>>().join(", "))
+        }
     }
 }
 
 fn fields(fault: &Fault, words: &Vocabulary) -> Fields {
-    let mut fields = vec![("kind", text(fault.kind.name())), ("target", group(&fault.target.of))];
+    let mut fields =
+        vec![("kind", text(fault.kind.name())), ("target", group(&fault.target.of, words))];
     match fault.target.pick {
         Pick::Newest => {}
         Pick::Oldest => fields.push(("pick", text("oldest"))),
         Pick::First => fields.push(("pick", text("first"))),
         Pick::All => fields.push(("pick", text("all"))),
     }
-    fields.extend(of_kind(&fault.kind));
+    fields.extend(of_kind(&fault.kind, words));
     if fault.when.trigger == Trigger::Clock {
         fields.push(("at", span(fault.when.after)));
     } else {
@@ -110,16 +119,16 @@ fn fields(fault: &Fault, words: &Vocabulary) -> Fields {
     fields
 }
 
-fn of_kind(kind: &Kind) -> Fields {
+fn of_kind(kind: &Kind, words: &Vocabulary) -> Fields {
     match kind {
-        Kind::Cut(reach) => reached(reach),
+        Kind::Cut(reach) => reached(reach, words),
         Kind::Flap { reach, down, up } => {
-            let mut fields = reached(reach);
+            let mut fields = reached(reach, words);
             fields.extend([("down", span(*down)), ("up", span(*up))]);
             fields
         }
         Kind::Swizzle { reach, pause } => {
-            let mut fields = reached(reach);
+            let mut fields = reached(reach, words);
             fields.push(("pause", span(*pause)));
             fields
         }
@@ -133,7 +142,7 @@ fn of_kind(kind: &Kind) -> Fields {
             }),
         )],
         Kind::Impair { reach, by } => {
-            let mut fields = reached(reach);
+            let mut fields = reached(reach, words);
             fields.extend(ailment(by));
             fields
         }
@@ -147,7 +156,7 @@ fn of_kind(kind: &Kind) -> Fields {
             if let Mishap::Late(by) = mishap {
                 fields.push(("by", span(*by)));
             }
-            fields.extend(reached(reach));
+            fields.extend(reached(reach, words));
             fields
         }
         Kind::Slow { device: Device::Cpu | Device::Disk, times } | Kind::Surge { times } => {
@@ -167,7 +176,7 @@ fn of_kind(kind: &Kind) -> Fields {
             vec![("command", text(command)), ("arguments", format!("[{}]", arguments.join(", ")))]
         }
         Kind::Typo { key, value } => vec![("key", text(key)), ("value", text(value))],
-        Kind::Restore(Backup::Of(from)) => vec![("from", group(from))],
+        Kind::Restore(Backup::Of(from)) => vec![("from", group(from, words))],
         Kind::Restore(Backup::Taken(at)) => vec![("taken", span(*at))],
         Kind::Kill
         | Kind::Stop
@@ -192,13 +201,13 @@ fn ailment(by: &Impairment) -> Fields {
     }
 }
 
-fn reached(reach: &Reach) -> Fields {
+fn reached(reach: &Reach, words: &Vocabulary) -> Fields {
     let mut fields = Vec::new();
     if reach.from != [Group::Everything] {
-        fields.push(("from", groups(&reach.from)));
+        fields.push(("from", groups(&reach.from, words)));
     }
     if !reach.except.is_empty() {
-        fields.push(("except", groups(&reach.except)));
+        fields.push(("except", groups(&reach.except, words)));
     }
     match reach.direction {
         Direction::Both => {}
@@ -232,7 +241,7 @@ fn trigger(when: &When, words: &Vocabulary) -> Fields {
         fields.push(("nth", nth.to_string()));
     }
     if let Some(by) = by {
-        fields.push(("by", group(by)));
+        fields.push(("by", group(by, words)));
     }
     if !when.window.since.is_zero() {
         fields.push(("since", span(when.window.since)));

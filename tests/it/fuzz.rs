@@ -339,6 +339,34 @@ fn what_is_drawn_can_be_written_and_read() {
     }
 }
 
+/// A plan that the loader refuses is a finding that is lost.
+#[test]
+fn so_can_whatever_a_search_makes_of_it() {
+    let design = Design::of("hdfs-ha");
+    let palette = Palette { also: Rare::ALL.to_vec(), ..design.with(&[]).palette(&design.words) };
+    for (ordinal, first) in (0..).zip(drawn(&palette, 300)) {
+        let mut draws = Drawer::new(&palette, 11, ordinal);
+        let (mut plan, mut all) = (first.clone(), Vec::new());
+        for _ in 0..24 {
+            let at = draws.about(SimDuration::from_secs(3));
+            let moment = Moment { at, by: Group::Process("nn1".to_string()) };
+            let next = match draws.below(8) {
+                0 => [plan.clone(), draws.plan_at(&plan, &moment)].concat(),
+                1 => [plan.clone(), draws.plan_against(&plan, &moment)].concat(),
+                2 => draws.spliced(&plan, &first),
+                3 => draws.moved(&plan),
+                _ => draws.changed(&plan, SimDuration::ZERO),
+            };
+            all.extend(next.iter().filter(|fault| !plan.contains(fault)).cloned());
+            plan = next;
+        }
+        all.extend(draws.pick(&plan).weaker());
+        all.iter_mut().enumerate().for_each(|(nth, fault)| fault.name = nth.to_string());
+        let read = design.with(&[format!("fault={}", written::list(&all, &design.words))]);
+        read.faults.iter().zip(&all).for_each(|(read, made)| assert_eq!(read, made));
+    }
+}
+
 #[test]
 fn a_stored_finding_repeats_what_was_set_over_its_scenario() {
     let design = Design::of("hdfs-ha");

@@ -4,8 +4,12 @@
 //! Never here: commands that read a design alone (`gates`).
 //! Modelled on: DESIGN 6.
 
+use hadr::faults::Group;
+use hadr::scenario::{Vocabulary, written};
+
 use crate::cli::{Folder, outcome};
 use crate::gates::{ENSEMBLE, WRITER};
+use crate::runs::Case;
 
 const KILL: &str = "[[fault]]\nkind = 'kill'\ntarget = 'zk-majority'\nat = '1s'\n";
 
@@ -79,4 +83,39 @@ fn a_merge_passes_neither_without_a_part_nor_over_a_finding() {
     assert_eq!(merge(&[&one]), (2, true));
     let unlucky = folder.read(&two).replace("\"found\":[]", "\"found\":[\"log/matching\"]");
     assert_eq!(merge(&[&one, &folder.file("other.jsonl", &unlucky)]), (2, true));
+}
+
+/// A search that begins with a finding has that one's last act, and adds its own.
+#[test]
+fn what_is_found_from_a_finding_can_be_read() {
+    let folder = Folder::new();
+    let last = "[[fault]]\nkind = 'kill'\ntarget = 'zookeeper'\nat = '1s'\nname = 'looked after'\n";
+    let file = folder.file("a.toml", &format!("{ENSEMBLE}{WRITER}{last}until = 'tolerated'"));
+    let out = folder.path("out").to_string_lossy().into_owned();
+    let (text, told, status) = outcome(&["fuzz", &file, "--runs", "128", "--out", &out]);
+    assert_eq!(status, 1, "{text}{told}");
+    assert_eq!(outcome(&["replay", &out]).2, 1);
+}
+
+#[test]
+fn a_process_that_is_called_as_its_role_is_written_as_a_process() {
+    let folder = Folder::new();
+    let host = "[[topology.host]]\nname = 'h'\nruns = [{ role = 'zookeeper', name = 'zookeeper' }]";
+    let kill = KILL.replace("zk-majority", "process:zookeeper");
+    let file = folder.file("a.toml", &format!("{ENSEMBLE}{host}\n{kill}for = '1s'"));
+    let Case { scenario, registry } = Case::load(&file, &[]).expect("it is sound");
+    assert_eq!(scenario.faults[0].target.of, Group::Process("zookeeper".to_string()));
+    let set = format!("fault={}", written::list(&scenario.faults, &Vocabulary::of(&registry)));
+    assert_eq!(Case::load(&file, &[&set]).expect("so is this").scenario.faults, scenario.faults);
+}
+
+/// No file with such a command could be replayed.
+#[test]
+fn no_failover_is_drawn_for_a_single_namenode() {
+    let folder = Folder::new();
+    let load = WRITER.replace("zk-write", "hdfs-meta-write");
+    let file = folder.file("a.toml", &format!("topology.roles.namenode = 1\n{load}"));
+    let out = folder.path("out").to_string_lossy().into_owned();
+    let (text, told, _) = outcome(&["fuzz", &file, "--runs", "128", "--keep-going", "--out", &out]);
+    assert!(text.contains("kill") && !text.contains("admin"), "{text}{told}");
 }

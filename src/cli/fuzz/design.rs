@@ -20,8 +20,8 @@ use crate::campaign::fuzz::{Aborted, Depth, Search, Searched};
 use crate::campaign::pool::{Panicked, Pool};
 use crate::campaign::shrink::Case;
 use crate::engine::time::SimDuration;
-use crate::faults::Fault;
 use crate::faults::draw::{Rare, looked_after};
+use crate::faults::{Fault, Kind};
 use crate::oracle::sometimes::HEALED;
 use crate::runner::{Session, Watch};
 use crate::scenario::model::Finding;
@@ -76,7 +76,11 @@ const HORIZON: &str = "run.horizon=";
 /// What a search has added to the plan of a finding.
 fn drawn(finding: &Scenario) -> Vec<Fault> {
     let is_drawn = |fault: &&Fault| !fault.brings_up() && **fault != looked_after();
-    finding.faults.iter().filter(is_drawn).cloned().collect()
+    let mut plan: Vec<Fault> = finding.faults.iter().filter(is_drawn).cloned().collect();
+    for changed in plan.iter_mut().filter(|fault| fault.name == looked_after().name) {
+        changed.name.push_str(" as written"); // a search adds its own
+    }
+    plan
 }
 
 impl Design {
@@ -272,9 +276,11 @@ impl Design {
         let scenario = self.read(&[])?;
         let calm = self.calm(&[])?;
         let opened = Session::open(calm.clone(), self.registry.clone(), how.root, Watch::default());
-        opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.file)))?;
-        let known = scenario.faults.iter().filter(|fault| !fault.brings_up()).cloned().collect();
+        let opened = opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.file)))?;
         let mut palette = scenario.palette(&self.words);
+        palette.commands.retain(|(command, arguments)| {
+            opened.takes(&Kind::Admin { command: command.clone(), arguments: arguments.clone() })
+        });
         palette.messages = self.heard(how.root)?;
         palette.also = Rare::ALL.into_iter().filter(|rare| how.also.contains(rare)).collect();
         let warm_of = |scenario: Arc<Scenario>| {
@@ -293,7 +299,7 @@ impl Design {
         let search = Search {
             warm: &warm,
             honest: if self.plants.is_empty() { None } else { Some(&honest) },
-            known: vec![known],
+            known: vec![drawn(&scenario)],
             palette: &palette,
             root,
             runs,

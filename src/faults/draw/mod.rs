@@ -186,7 +186,9 @@ impl<'a> Drawer<'a> {
             }
             3 | 4 => {
                 let strikes_alike = fresh.kind.strikes_hosts() == plan[at].kind.strikes_hosts();
-                match strikes_alike && ![&fresh, &plan[at]].into_iter().any(takes_from_all) {
+                let is_named = fresh.target.of != Group::Actor || has_actor(&plan[at].when);
+                let is_mild = ![&fresh, &plan[at]].into_iter().any(takes_from_all);
+                match strikes_alike && is_named && is_mild {
                     // A message is awaited anywhere; a blow spares the clients, for the audit.
                     true if fresh.target.of == Group::Everything => {
                         plan[at].target.of = Group::Servers;
@@ -238,12 +240,8 @@ impl<'a> Drawer<'a> {
         let is_own = matches!(&when.trigger, Trigger::Step { mark, .. } if is_own(mark));
         let of = if is_own { Group::Everything } else { of };
         // Who takes a step of a protocol is in the middle of something: worth a fault of its own.
-        let takes_steps = matches!(
-            when.trigger,
-            Trigger::Mark { .. } | Trigger::RoleClaimed { .. } | Trigger::RoleLost { .. }
-        );
-        let of =
-            if takes_steps && kind.strikes_one() && self.below(2) == 0 { Group::Actor } else { of };
+        let hits_actor = has_actor(&when) && kind.strikes_one() && self.below(2) == 0;
+        let of = if hits_actor { Group::Actor } else { of };
         let until = self.end(&kind, between);
         Fault {
             name: free_name(kind.name(), beside),
@@ -357,6 +355,14 @@ impl<'a> Drawer<'a> {
 /// design can bear.
 pub fn takes_from_all(fault: &Fault) -> bool {
     fault.kind.spoils_a_disk() || fault.until == End::Tolerated
+}
+
+/// Whether somebody sets it off, who may be its target.
+const fn has_actor(when: &When) -> bool {
+    matches!(
+        when.trigger,
+        Trigger::Mark { .. } | Trigger::RoleClaimed { .. } | Trigger::RoleLost { .. }
+    )
 }
 
 fn free_name(name: &str, beside: &[Fault]) -> String {
