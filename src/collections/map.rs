@@ -38,7 +38,17 @@ pub struct OrdMap<K, V> {
     len: usize,
 }
 
+/// Where a key was found last. It may be stale or of another key: that costs a search.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Hint(Place);
+
 impl<K, V> OrdMap<K, V> {
+    const CHUNK_LEN_MAX: usize = match CHUNK_BYTES.checked_div(size_of::<(K, V)>()) {
+        Some(..8) => 8,
+        Some(fit @ ..128) => fit,
+        Some(_) | None => 128,
+    };
+
     /// An empty one.
     #[inline]
     pub const fn new() -> Self {
@@ -168,7 +178,7 @@ impl<K, V> OrdMap<K, V> {
     }
 
     fn put(&mut self, mut place: Place, entry: (K, V)) -> &mut V {
-        if self.chunk(place.0).len() == (CHUNK_BYTES / size_of::<(K, V)>().max(16)).max(8) {
+        if self.chunk(place.0).len() == Self::CHUNK_LEN_MAX {
             place = self.split(place);
         }
         self.len += 1;
@@ -215,8 +225,17 @@ impl<K, V> OrdMap<K, V> {
 }
 
 impl<K: Ord, V> OrdMap<K, V> {
+    /// How a key lies to the highest one. Most are that one or above it, and need no search.
+    #[inline(always)]
+    fn beside_last<Q: Ord + ?Sized>(&self, key: &Q) -> Ordering
+    where
+        K: Borrow<Q>,
+    {
+        self.top.last().map_or(Ordering::Greater, |last| key.cmp(last.0.borrow()))
+    }
+
     /// Where the key lies, or would.
-    #[inline]
+    #[inline(never)]
     fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Place, Place>
     where
         K: Borrow<Q>,
@@ -239,8 +258,12 @@ impl<K: Ord, V> OrdMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let chunk = self.lower.partition_point(|chunk| chunk[chunk.len() - 1].0.borrow() < key);
-        match self.chunk(chunk).binary_search_by(|entry| entry.0.borrow().cmp(key)) {
+        let order = |entry: &(K, V)| entry.0.borrow().cmp(key);
+        let (Ok(chunk) | Err(chunk)) = match order(&self.top[0]).is_le() {
+            true => Ok(self.lower.len()),
+            false => self.lower.binary_search_by(|chunk| order(&chunk[chunk.len() - 1])),
+        };
+        match self.chunk(chunk).binary_search_by(order) {
             Ok(nth) => Ok((chunk, nth)),
             Err(nth) => Err((chunk, nth)),
         }
@@ -252,7 +275,7 @@ impl<K: Ord, V> OrdMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.place(key).is_ok()
+        self.get(key).is_some()
     }
 
     /// The value under a key.
@@ -261,8 +284,11 @@ impl<K: Ord, V> OrdMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let Ok((chunk, nth)) = self.place(key) else { return None };
-        Some(&self.chunk(chunk)[nth].1)
+        match self.beside_last(key) {
+            Ordering::Greater => None,
+            Ordering::Equal => self.top.last().map(|last| &last.1),
+            Ordering::Less => self.place(key).ok().map(|(chunk, nth)| &self.chunk(chunk)[nth].1),
+        }
     }
 
     /// The same, to be changed.
@@ -271,11 +297,31 @@ impl<K: Ord, V> OrdMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        Some(self.at(self.place(key).ok()?))
+        match self.beside_last(key) {
+            Ordering::Greater => None,
+            Ordering::Equal => self.top.last_mut().map(|last| &mut last.1),
+            Ordering::Less => Some(self.at(self.place(key).ok()?)),
+        }
     }
 
     /// Takes a key out.
+    #[inline]
     pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
+    where
+        K: Borrow<Q>,
+    {
+        match self.beside_last(key) {
+            Ordering::Greater => None,
+            Ordering::Equal if self.lower.is_empty() => {
+                self.len -= 1;
+                self.top.pop().map(|last| last.1)
+            }
+            Ordering::Equal | Ordering::Less => self.remove_anywhere(key),
+        }
+    }
+
+    #[inline(never)]
+    fn remove_anywhere<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
     {
@@ -283,7 +329,19 @@ impl<K: Ord, V> OrdMap<K, V> {
     }
 
     /// Puts a value under a key; gives back what was there.
+    #[inline]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
+        let has_room = self.top.len() < self.top.capacity().min(Self::CHUNK_LEN_MAX);
+        if !(has_room && self.beside_last(&key).is_gt()) {
+            return self.insert_anywhere(key, value);
+        }
+        self.top.push((key, value));
+        self.len += 1;
+        None
+    }
+
+    #[inline(never)]
+    fn insert_anywhere(&mut self, key: K, value: V) -> Option<V> {
         match self.place(&key) {
             Ok(place) => return Some(mem::replace(self.at(place), value)),
             Err(place) => self.put(place, (key, value)),
@@ -294,7 +352,21 @@ impl<K: Ord, V> OrdMap<K, V> {
     /// The place of a key, whether it has a value or not.
     #[inline]
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        Entry { place: self.place(&key), map: self, key }
+        let place = match self.beside_last(&key) {
+            Ordering::Equal => Ok((self.lower.len(), self.top.len() - 1)),
+            Ordering::Greater | Ordering::Less => self.place(&key),
+        };
+        Entry { place, map: self, key }
+    }
+
+    /// The same for who comes back to one key again and again.
+    #[inline(always)]
+    pub fn entry_near(&mut self, key: K, hint: &mut Hint) -> Entry<'_, K, V> {
+        let Hint((chunk, nth)) = *hint;
+        let is_there = self.chunk(chunk).get(nth).is_some_and(|entry| entry.0 == key);
+        let place = if is_there { Ok(hint.0) } else { self.place(&key) };
+        *hint = Hint(place.unwrap_or_else(|free| free));
+        Entry { place, map: self, key }
     }
 
     /// The entries whose keys lie in a range, in order; none if it ends before it begins.
@@ -365,6 +437,12 @@ impl<'a, K, V> Entry<'a, K, V> {
         V: Default,
     {
         self.or_insert_with(V::default)
+    }
+
+    /// Its value, if there is one.
+    #[inline]
+    pub fn found(self) -> Option<&'a mut V> {
+        Some(self.map.at(self.place.ok()?))
     }
 
     /// Changes its value, if there is one.
@@ -479,60 +557,4 @@ impl<'a, K, V> IntoIterator for &'a mut OrdMap<K, V> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use std::collections::BTreeMap;
-
-    /// Eight fill a chunk.
-    type Large = [u64; 31];
-
-    #[test]
-    fn it_answers_as_a_tree_does() {
-        let (mut map, mut tree) = (OrdMap::<u64, Large>::new(), BTreeMap::new());
-        let mut forms = Vec::new();
-        for nth in 0..30_000_u64 {
-            let mixed = |word: u64| (word ^ word >> 31).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-            let draw = |what: u64, below: u64| (mixed(mixed(8 * nth + what)) >> 32) % below;
-            let keys = if nth / 1_500 % 2 == 0 { 6 } else { 300 };
-            let (key, value) = (draw(0, keys) + nth / 50, [nth; 31]);
-            let is_old = |_: &u64, since: &mut Large| since[0] + key % 200 < nth;
-            match draw(1, 100) {
-                0 => assert!(map.split_off(&key).into_iter().eq(tree.split_off(&key))),
-                1 => (map, tree) = (map.split_off(&key), tree.split_off(&key)),
-                2 => assert_eq!(map.extract(is_old), Vec::from_iter(tree.extract_if(.., is_old))),
-                3 => {
-                    map.retain(|key, since| !is_old(key, since));
-                    tree.retain(|key, since| !is_old(key, since));
-                }
-                4..12 => assert_eq!(map.pop_first(), tree.pop_first()),
-                12..20 => {
-                    let last = tree.pop_last();
-                    assert_eq!(last.and_then(|(key, _)| Some((key, map.remove(&key)?))), last);
-                }
-                20..35 => assert_eq!(map.remove(&key), tree.remove(&key)),
-                35..70 => assert_eq!(map.insert(key, value), tree.insert(key, value)),
-                _ => assert_eq!(
-                    map.entry(key).and_modify(|old| old[1] += 1).or_insert(value),
-                    tree.entry(key).and_modify(|old| old[1] += 1).or_insert(value)
-                ),
-            }
-            assert_eq!((map.len(), map.get(&key)), (tree.len(), tree.get(&key)));
-            assert!(map.iter().eq(&tree) && map.values_mut().rev().eq(tree.values_mut().rev()));
-            assert_eq!(map, OrdMap::from_iter(tree.clone()), "however it is cut");
-
-            let bound = |what, key| match draw(what, 3) {
-                0 => Bound::Included(key),
-                1 => Bound::Excluded(key),
-                _ => Bound::Unbounded,
-            };
-            let range = (bound(2, key), bound(3, key + 1 + draw(4, keys)));
-            let (mut ours, mut theirs) = (map.range(range), tree.range(range));
-            for _ in 0..draw(5, 12) {
-                assert_eq!((ours.next(), ours.next_back()), (theirs.next(), theirs.next_back()));
-            }
-            assert!(ours.eq(theirs));
-            forms.push(map.lower.len());
-        }
-        assert!((0..12).all(|chunks| forms.contains(&chunks)));
-    }
-}
+mod tests;

@@ -14,7 +14,7 @@ type Key = (ProcessId, ProcessId, InterfaceId, &'static str);
 /// Messages and bytes counted by the sender's end of a connection and what they were.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Census {
-    counts: OrdMap<(Conn, Key), (u64, u64)>,
+    counts: OrdMap<Conn, OrdMap<Key, (u64, u64)>>,
 }
 
 /// One row of a census.
@@ -35,6 +35,10 @@ pub struct CensusRow {
 }
 
 impl Census {
+    fn row(&mut self, conn: Conn, key: Key) -> &mut (u64, u64) {
+        self.counts.entry(conn).or_default().entry(key).or_default()
+    }
+
     pub(super) fn count(
         &mut self,
         conn: Conn,
@@ -42,39 +46,41 @@ impl Census {
         (interface, kind): (InterfaceId, &'static str),
         bytes: u32,
     ) {
-        let row = self.counts.entry((conn, (pair.0, pair.1, interface, kind))).or_default();
+        let row = self.row(conn, (pair.0, pair.1, interface, kind));
         *row = (row.0 + 1, row.1 + u64::from(bytes));
     }
 
     /// What has been said so far from some ends of connections.
     pub(super) fn of(&self, ends: impl Iterator<Item = Conn>) -> Census {
-        let least = (ProcessId(0), ProcessId(0), InterfaceId(0), "");
-        let said = ends.flat_map(|conn| {
-            self.counts.range((conn, least)..).take_while(move |(key, _)| key.0 == conn)
-        });
-        Census { counts: said.map(|(key, counted)| (*key, *counted)).collect() }
+        let said = ends.filter_map(|conn| Some((conn, self.counts.get(&conn)?.clone())));
+        Census { counts: said.collect() }
     }
 
     /// What was said since `earlier`, once.
     pub(super) fn since(mut self, earlier: &Census) -> Census {
-        for (key, counted) in &mut self.counts {
-            let (count, bytes) = earlier.counts.get(key).copied().unwrap_or_default();
-            *counted = (counted.0 - count, counted.1 - bytes);
+        for (conn, rows) in &mut self.counts {
+            let Some(earlier) = earlier.counts.get(conn) else { continue };
+            for (key, counted) in rows {
+                let (count, bytes) = earlier.get(key).copied().unwrap_or_default();
+                *counted = (counted.0 - count, counted.1 - bytes);
+            }
         }
         self
     }
 
     /// The same was said so many times more.
     pub(super) fn repeat(&mut self, said: &Census, times: u64) {
-        for (key, (count, bytes)) in &said.counts {
-            let row = self.counts.entry(*key).or_default();
-            *row = (row.0 + times * count, row.1 + times * bytes);
+        for (conn, rows) in &said.counts {
+            for (key, (count, bytes)) in rows {
+                let row = self.row(*conn, *key);
+                *row = (row.0 + times * count, row.1 + times * bytes);
+            }
         }
     }
 
     pub(super) fn rows(&self, name: impl Fn(InterfaceId) -> &'static str) -> Vec<CensusRow> {
         let mut sums: OrdMap<Key, (u64, u64)> = OrdMap::new();
-        for ((_, key), (count, bytes)) in &self.counts {
+        for (key, (count, bytes)) in self.counts.values().flatten() {
             let sum = sums.entry(*key).or_default();
             *sum = (sum.0 + count, sum.1 + bytes);
         }

@@ -398,7 +398,7 @@ impl Core {
         self.digest = self.digest.with_words([self.now.as_nanos(), who, arg]);
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn note(&mut self, by: ProcessId, note: Note) {
         let [a, b, c, d, e] = note.fields;
         let who = u64::from(by.0) << 16 | u64::from(note.kind);

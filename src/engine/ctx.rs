@@ -499,8 +499,14 @@ impl<'a> Ctx<'a> {
     }
 
     /// Writes a fact into the history.
+    #[inline(always)]
     pub fn note(&mut self, fact: impl Into<Note>) {
-        self.ask(Effect::Note(fact.into()));
+        self.write_down(&fact.into());
+    }
+
+    #[inline(never)]
+    fn write_down(&mut self, note: &Note) {
+        self.ask(Effect::Note(*note));
     }
 
     /// Records `name` as a violation of `model/<name>` unless it holds.

@@ -112,13 +112,15 @@ impl Noise {
 }
 
 #[inline]
-fn philox(mut key: u64, mut left: u64, mut right: u64) -> [u64; 2] {
+fn philox(mut key: u64, mut left: u64, right: u64) -> [u64; 2] {
+    // The key goes into the right word a round ahead: one step less between two multiplications.
+    let mut keyed = key ^ right;
     for _round in 0..10 {
         let (low, high) = left.carrying_mul(0xd2b7_4407_b1ce_6e93, 0);
-        (left, right) = (high ^ key ^ right, low);
         key = key.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        (left, keyed) = (high ^ keyed, low ^ key);
     }
-    [left, right]
+    [left, keyed ^ key]
 }
 
 /// Uniform in `0..bound`: the high half of a product. No loop, no float, ours to keep stable.

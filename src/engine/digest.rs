@@ -26,12 +26,14 @@ impl Digest {
     #[must_use]
     #[inline(always)]
     pub fn with_words<const N: usize>(self, words: [u64; N]) -> Digest {
-        // Little-endian bytes on every machine. `map` is inlined only by link-time optimization.
-        let mut bytes = [[0; 8]; N];
-        for (bytes, word) in bytes.iter_mut().zip(&words) {
-            *bytes = word.to_le_bytes();
+        // Little-endian bytes on every machine. `map`, `zip` and `as_flattened` are inlined only by
+        // link-time optimization, and the hash is quick only where it knows its length.
+        const { assert!(N <= 16) };
+        let mut bytes = [0; 16 * 8];
+        for nth in 0..N {
+            bytes[8 * nth..8 * nth + 8].copy_from_slice(&words[nth].to_le_bytes());
         }
-        Digest(xxh3_64_with_seed(bytes.as_flattened(), self.0))
+        Digest(xxh3_64_with_seed(&bytes[..8 * N], self.0))
     }
 
     /// The digest after one more record of bytes.

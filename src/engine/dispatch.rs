@@ -73,6 +73,8 @@ impl World {
                 self.enter(process, Input::Timer(Tag { kind, arg }), (handle, &bound));
             } else if let Event::Worked { batch } = *event {
                 self.on_worked(batch, cause);
+            } else if let Event::Disk { operation } = *event {
+                self.on_disk(operation, handle, cause);
             } else {
                 let event = *event;
                 self.dispatch(&event, handle, cause);

@@ -142,7 +142,22 @@ impl Held {
 
 impl Core {
     /// The work is done: what was asked for behind it happens. The owner's effects begin an event.
+    #[inline(always)]
     pub(super) fn release_held(&mut self, slot: u32) {
+        let batch = &mut self.held.batches[slot as usize];
+        // Most work is a handler's, before it asks for a lock.
+        if let [Effect::Acquire { resource, tag, shared }] = batch.effects[..]
+            && let Some(process) = batch.process.take()
+        {
+            batch.effects.clear();
+            self.held.free.push(slot);
+            return self.acquire(process, resource, (tag, shared));
+        }
+        self.release_all_held(slot);
+    }
+
+    #[inline(never)]
+    fn release_all_held(&mut self, slot: u32) {
         let at = slot as usize;
         let Some(process) = self.held.batches[at].process.take() else {
             assert!(self.held.batches[at].effects.is_empty(), "the dead ask for nothing");

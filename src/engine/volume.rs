@@ -11,6 +11,7 @@ use super::dice::{Words, below};
 use super::log::Log;
 use super::time::{SimDuration, SimTime};
 use crate::collections::OrdMap;
+use crate::collections::map::Hint;
 
 /// How long a change stays in memory alone if nobody syncs it: Linux writes back what has been
 /// dirty for 30 s (`dirty_expire_centisecs`), and looks every 5 s (`dirty_writeback_centisecs`).
@@ -203,6 +204,9 @@ pub(super) struct Clock {
 pub(super) struct Volume {
     pub(super) clock: Clock,
     files: OrdMap<FileName, File>,
+    /// Of the log that is written and synced, and of the file that is overwritten beside it.
+    log_at: Hint,
+    record_at: Hint,
     inode_last: u64,
     /// Which file was appended to last.
     appended: u64,
@@ -224,7 +228,7 @@ impl Volume {
     pub(super) fn append<R: Record>(&mut self, name: FileName, record: R) {
         let inodes = &mut self.inode_last;
         let new = || File::new(next(inodes), Box::new(Log::<R>::new()));
-        let file = self.files.entry(name).or_insert_with(new);
+        let file = self.files.entry_near(name, &mut self.log_at).or_insert_with(new);
         self.appended = file.inode;
         if self.full || file.untold {
             (file.short, file.untold) = (true, true);
@@ -260,7 +264,7 @@ impl Volume {
     /// The same of a one-record file; nothing is made anew if the platter's content is kept.
     pub(super) fn overwrite_record<R: Record>(&mut self, name: FileName, record: R) {
         let bytes = u64::from(record.bytes());
-        if let Some(file) = self.files.get_mut(&name)
+        if let Some(file) = self.files.entry_near(name, &mut self.record_at).found()
             && file.platter.is_some()
             && !self.full
             && let Some(log) = (&mut *file.data as &mut dyn Any).downcast_mut::<Log<R>>()
@@ -345,7 +349,8 @@ impl Volume {
     /// sync was asked for, a later sync tells.
     #[inline]
     pub(super) fn coverage(&mut self, name: FileName) -> Coverage {
-        self.files.get_mut(&name).map_or(Coverage::NOTHING, |file| Coverage {
+        let file = self.files.entry_near(name, &mut self.log_at).found();
+        file.map_or(Coverage::NOTHING, |file| Coverage {
             inode: file.inode,
             records: file.data.len(),
             version: file.version,
@@ -358,7 +363,7 @@ impl Volume {
     pub(super) fn end_sync(&mut self, name: FileName, covered: Coverage, lies: bool) -> bool {
         let full = self.full;
         let same = |file: &&mut File| file.inode == covered.inode;
-        let file = match self.files.get_mut(&name).filter(same) {
+        let file = match self.files.entry_near(name, &mut self.log_at).found().filter(same) {
             Some(file) => Some(file),
             None => self.files.values_mut().find(same), // it was renamed meanwhile
         };

@@ -58,6 +58,7 @@ pub mod kind {
 }
 
 impl From<Fact> for Note {
+    #[inline(always)] // whoever notes a fact knows its kind
     fn from(fact: Fact) -> Note {
         let note = |kind: u16, fields: [u64; 5]| Note { kind, fields };
         match fact {

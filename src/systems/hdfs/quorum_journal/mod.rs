@@ -14,7 +14,7 @@ use crate::clients::hadoop_ipc::client::{IpcClient, TAG_KINDS};
 use crate::clients::hadoop_ipc::{
     CallId, CallOutcome, Completion, ConnectionKey, LocalFailure, ServerAddress,
 };
-use crate::collections::OrdMap;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Tag, Timer};
 use crate::history::{Fact, Term};
@@ -98,7 +98,7 @@ pub struct QuorumJournal {
     options: Arc<Options>,
     tag_base: u32,
     ipc: IpcClient<QJournal>,
-    /// A handful: each journal is asked one thing at a time.
+    /// A handful, in no order: each journal is asked one thing at a time.
     calls: Vec<(CallId, Asked)>,
     writer: Option<Writer<Edit>>,
     /// Counts writers; the present one has this number.
@@ -486,7 +486,7 @@ impl QuorumJournal {
     }
 
     fn abandon(&mut self, which: impl Fn(&Asked) -> bool, ctx: &mut Ctx<'_>) {
-        let gone: Vec<CallId> =
+        let gone: OrdSet<CallId> =
             self.calls.extract_if(.., |(_, asked)| which(asked)).map(|(call, _)| call).collect();
         for call in gone {
             self.ipc.abandon(call, ctx);
@@ -497,7 +497,7 @@ impl QuorumJournal {
     fn settle(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(Completion { call, outcome, .. }) = self.ipc.completed() {
             let Some(at) = self.calls.iter().position(|(id, _)| *id == call) else { continue };
-            let (_, asked) = self.calls.remove(at);
+            let (_, asked) = self.calls.swap_remove(at);
             let result = result_of(outcome);
             match asked {
                 Asked::Writer { writer, logger } => {
