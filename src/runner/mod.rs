@@ -21,6 +21,7 @@ pub mod session;
 mod story;
 mod targets;
 pub mod trace;
+mod trunk;
 pub mod warm;
 mod words;
 
@@ -32,3 +33,4 @@ pub use record::Record;
 pub use search::Judged;
 pub use session::{Session, Watch};
 pub use trace::Trace;
+pub use trunk::Trunk;

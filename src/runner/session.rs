@@ -75,7 +75,7 @@ pub struct Session {
 
 /// What ends an advance before its time.
 #[derive(Clone, Copy)]
-enum Goal {
+pub(super) enum Goal {
     /// Nothing.
     Time,
     /// So many have been dispatched.
@@ -279,7 +279,7 @@ impl Session {
 
     /// The one loop. The goal is looked for at whole seconds and after each event that may reach
     /// it, so that where a run ends does not depend on where it was forked.
-    fn advance_to(&mut self, until: SimTime, goal: Goal) {
+    pub(super) fn advance_to(&mut self, until: SimTime, goal: Goal) {
         loop {
             if self.world.limit_hit().is_some() || self.has_reached(goal) {
                 return;

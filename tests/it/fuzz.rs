@@ -13,12 +13,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use hadr::campaign::finding::Workbench;
 use hadr::campaign::fuzz::{Found, Search, Searched};
 use hadr::campaign::pool::Pool;
-use hadr::engine::time::SimDuration;
+use hadr::engine::time::{SimDuration, SimTime};
 use hadr::faults::draw::{Drawer, Moment, Palette, Rare, looked_after};
-use hadr::faults::{End, Fate, Fault, Group, Kind};
+use hadr::faults::{End, Fate, Fault, Group, Kind, When};
 use hadr::oracle::sometimes::HEALED;
 use hadr::oracle::{Gap, Violation};
-use hadr::runner::{Session, Watch};
+use hadr::runner::{Session, Trunk, Watch};
 use hadr::scenario::model::Finding;
 use hadr::scenario::overlay::overlay;
 use hadr::scenario::written::Page;
@@ -428,6 +428,49 @@ fn added_faults_do_what_they_do_in_a_file(design: &str, plans: u64) {
             assert_eq!(judged.ended_at, record.ended_at);
         }
     }
+}
+
+/// Else a search would find what no replay shows. Some futures add to the trunk's plan at the very
+/// moments of its strikes and heals; others change it.
+#[test]
+fn a_future_that_parts_from_a_trunk_is_the_run_that_its_plan_makes_alone() {
+    let design = Design::of("hdfs-ha");
+    let calm = design.with(&["run.jitter=0s".to_string()]);
+    let palette = calm.palette(&design.words);
+    let mut warm = Session::warm(calm, design.registry.clone(), 5).expect("it can be built");
+    warm.add_faults(&[looked_after()]);
+    let alone = |plan: &[Fault]| {
+        let mut run = warm.clone();
+        run.add_faults(plan);
+        run.judge()
+    };
+    let (mut shared, mut all) = (0, 0);
+    for (nth, plan) in (0..).zip(drawn(&palette, 12)) {
+        let mut draws = Drawer::new(&palette, 6, nth);
+        let turns = alone(&plan).injuries.into_iter().filter_map(|injury| match injury.fate {
+            Fate::Struck { at, until, .. } => Some([Some(at), until]),
+            Fate::NeverStruck(_) => None,
+        });
+        let turns = turns.flatten().flatten().filter(|at| warm.now() < *at);
+        let again = |(at, fault): (SimTime, &Fault)| {
+            let when = When::at(at.since(warm.now()));
+            [&plan[..], &[Fault { name: "again".into(), when, ..fault.clone() }]].concat()
+        };
+        let mut futures = Vec::from_iter(turns.zip(plan.iter().cycle()).map(again));
+        futures.extend((0..4).map(|_| draws.changed(&plan, SimDuration::ZERO)));
+        futures.extend([Vec::new(), plan.clone(), plan[..plan.len() - 1].to_vec()]);
+        let mut trunk = Trunk::new(warm.clone(), &plan);
+        futures.sort_by_cached_key(|future| trunk.parts_at(future));
+        for future in &futures {
+            let fork = trunk.fork(future);
+            shared += fork.events() - warm.events();
+            let [forked, alone] = [fork.judge(), alone(future)]
+                .map(|run| (run.history_digest, run.events, run.ended_at, run.injuries));
+            assert_eq!(forked, alone, "{future:#?}");
+            all += alone.1 - warm.events();
+        }
+    }
+    assert!(all < 20 * shared, "only {shared} of {all} events were shared");
 }
 
 /// What is searched for news goes without the known faults; what is run as released does not.

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 
 use super::{Aborted, Branch, FUTURES, Fate, Found, Search};
 use crate::campaign::pool::Pool;
-use crate::engine::time::SimDuration;
 use crate::faults::draw::Drawer;
 
 /// Branches that are carried out together.
@@ -38,7 +37,7 @@ impl Search<'_> {
                 draws.moved(&plan)
             });
             let (seed, futures) = (self.root.wrapping_add(nth), futures.collect());
-            Branch { seed, plan: Vec::new(), at: SimDuration::ZERO, futures }
+            Branch { seed, plan: Vec::new(), futures }
         };
         let (mut run, mut events) = (0, 0);
         let mut about = About::default();

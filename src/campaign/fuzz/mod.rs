@@ -2,7 +2,7 @@
 //!
 //! The search goes in rounds. What a round tries depends on the seed and on what earlier rounds
 //! saw, never on threads: its runs are made in any order and looked at in one. A branch is a run
-//! that is brought to some moment once and from there given many futures.
+//! with many futures, each of which parts from it as late as it can.
 //!
 //! Here: rounds, branches, what is learnt of a run.
 //! Never here: drawing a fault (`faults::draw`), making a finding small (`shrink`), files.
@@ -28,7 +28,7 @@ use crate::faults::{End, Fate, Fault, Group, Trigger};
 use crate::oracle::sometimes::GOALS;
 use crate::oracle::{Gap, Violation};
 use crate::runner::behaviour::{Behaviour, Hit};
-use crate::runner::{Judged, Session};
+use crate::runner::{Judged, Session, Trunk};
 
 /// Grows when a search draws or judges otherwise: what an older one has stored counts no more.
 pub const VERSION: u64 = 5;
@@ -143,14 +143,21 @@ impl Searched {
     }
 }
 
-/// A run that is brought to a moment once.
+/// Runs of one seed whose plans begin alike.
 struct Branch {
     seed: u64,
+    /// What they were made from.
     plan: Vec<Fault>,
-    /// On the scenario's clock.
-    at: SimDuration,
-    /// What is added to the plan there.
+    /// The whole plan of each.
     futures: Vec<Vec<Fault>>,
+}
+
+impl Branch {
+    /// Each future has all of the plan, and more.
+    fn adding(seed: u64, plan: Vec<Fault>, more: impl Iterator<Item = Vec<Fault>>) -> Branch {
+        let futures = more.map(|more| [plan.clone(), more].concat()).collect();
+        Branch { seed, plan, futures }
+    }
 }
 
 /// One run of a branch.
@@ -258,14 +265,13 @@ impl Search<'_> {
         {
             let plan = past(plan);
             let moment = Moment { at: step.at.since(calm.now()), by: named(step.by) };
-            let futures = (0..FUTURES).map(|_| draws.plan_against(&plan, &moment)).collect();
-            return Branch { seed: *seed, plan, at: moment.eve(), futures };
+            let more = (0..FUTURES).map(|_| draws.plan_against(&plan, &moment));
+            return Branch::adding(*seed, plan.clone(), more);
         }
         let kept = if self.guided && draws.below(4) != 0 { corpus.pick(&mut draws) } else { None };
         let Some(kept) = kept else {
-            let futures = (0..FUTURES).map(|_| draws.plan(&[], SimDuration::ZERO)).collect();
-            let seed = self.root.wrapping_add(ordinal);
-            return Branch { seed, plan: Vec::new(), at: SimDuration::ZERO, futures };
+            let more = (0..FUTURES).map(|_| draws.plan(&[], SimDuration::ZERO));
+            return Branch::adding(self.root.wrapping_add(ordinal), Vec::new(), more);
         };
         let Kept { seed, plan, sightings, .. } = kept;
         if !sightings.is_empty() && draws.below(3) != 0 {
@@ -275,43 +281,37 @@ impl Search<'_> {
                 Moment { at: draws.about(sighting.at.since(calm.now())), by }
             };
             let moments: Vec<Moment> = (0..FUTURES).map(moment).collect();
-            let at = moments.iter().map(|moment| moment.at).min().unwrap_or_default();
             let plan = past(plan);
-            let futures = moments.iter().map(|moment| draws.plan_at(&plan, moment)).collect();
-            return Branch { seed: *seed, plan, at, futures };
+            let more = moments.iter().map(|moment| draws.plan_at(&plan, moment));
+            return Branch::adding(*seed, plan.clone(), more);
         }
         let other = corpus.pick(&mut draws).map_or(&plan[..], |other| &other.plan);
         let futures = (0..FUTURES).map(|nth| match nth % 4 {
             3 => draws.spliced(plan, other),
             _ => draws.changed(plan, SimDuration::ZERO),
         });
-        let futures = futures.collect();
-        Branch { seed: *seed, plan: Vec::new(), at: SimDuration::ZERO, futures }
+        Branch { seed: *seed, futures: futures.collect(), plan: plan.clone() }
     }
 
     fn explore(&self, branch: &Branch) -> Result<Vec<Tried>, Aborted> {
         let seed = branch.seed;
-        let (trunk, zero) = caught(seed, &branch.plan, || {
-            let mut trunk = (self.warm)(seed);
-            let zero = trunk.now();
-            trunk.add_faults(&[looked_after()]);
-            trunk.add_faults(&branch.plan);
-            trunk.advance(zero + branch.at);
-            (trunk, zero)
-        })?;
-        let run = |future: &Vec<Fault>| {
-            let plan: Vec<Fault> = branch.plan.iter().chain(future).cloned().collect();
-            let judged = caught(seed, &plan, || {
-                let mut run = trunk.clone();
-                run.add_faults(future);
-                run.judge()
-            })?;
+        let mut warm = caught(seed, &branch.plan, || (self.warm)(seed))?;
+        warm.add_faults(&[looked_after()]);
+        let zero = warm.now();
+        // He waits for some fault to end from now on: a run without any shows all its steps.
+        warm.advance(zero);
+        let mut trunk = Trunk::new(warm, &branch.plan);
+        let mut futures = Vec::from_iter(branch.futures.iter().enumerate());
+        futures.sort_by_cached_key(|(_, plan)| trunk.parts_at(plan));
+        let run = |(nth, plan): (usize, &Vec<Fault>)| {
+            let judged = caught(seed, plan, || trunk.fork(plan).judge())?;
             let is_excused = !judged.violations.is_empty()
-                && caught(seed, &plan, || self.breaks_honest(seed, &plan))
+                && caught(seed, plan, || self.breaks_honest(seed, plan))
                     .map_err(|aborted| Aborted { is_unplanted: true, ..aborted })?;
-            Ok(Tried { seed, plan, zero, judged, is_excused })
+            Ok((nth, Tried { seed, plan: plan.clone(), zero, judged, is_excused }))
         };
-        branch.futures.iter().map(run).collect()
+        let tried: BTreeMap<_, _> = futures.into_iter().map(run).collect::<Result<_, _>>()?;
+        Ok(tried.into_values().collect())
     }
 
     fn breaks_honest(&self, seed: u64, plan: &[Fault]) -> bool {

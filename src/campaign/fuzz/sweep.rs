@@ -63,8 +63,7 @@ impl Search<'_> {
         if leg == 0 {
             faults.extend(each_other_kind(self.palette));
         }
-        let start =
-            |futures| Branch { seed: self.root, plan: Vec::new(), at: SimDuration::ZERO, futures };
+        let start = |futures| Branch { seed: self.root, plan: Vec::new(), futures };
         let at_rest = |fault: &Fault| vec![Fault { when: When::at(AT_REST), ..fault.clone() }];
         let firsts = if leg == 0 {
             vec![Vec::new()]
@@ -113,14 +112,14 @@ fn after(run: &Tried, faults: &[Fault]) -> Vec<Branch> {
         let window = Window { since: at, before: None };
         let trigger = Trigger::Mark { mark: step.mark.to_string(), nth: 1, by: None };
         let when = When { trigger, window, ..When::at(SimDuration::ZERO) };
-        let futures = faults.iter().map(|fault| {
+        let more = faults.iter().map(|fault| {
             // Draws are addressed by names: this is its own, whatever came before.
             let again = run.plan.iter().any(|first| first.when.trigger == when.trigger);
             let name =
                 format!("{} at {}{}", fault.name, step.mark, if again { " again" } else { "" });
             vec![Fault { name, when: when.clone(), ..fault.clone() }]
         });
-        Branch { seed: run.seed, plan: run.plan.clone(), at, futures: futures.collect() }
+        Branch::adding(run.seed, run.plan.clone(), more)
     };
     steps.map(branch).collect()
 }

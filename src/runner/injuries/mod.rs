@@ -175,6 +175,14 @@ impl Injuries {
         }
     }
 
+    /// When any of these would first have something to do, if they were added.
+    pub(super) fn first_due_of(&self, faults: &[Fault]) -> Option<SimTime> {
+        let (states, agenda, kit) = (Vec::new(), OrdMap::new(), self.kit.clone());
+        let mut alone = Injuries { states, agenda, kit, ..*self };
+        alone.add(faults);
+        alone.next_due()
+    }
+
     /// From what sets a fault off to the strike.
     fn wait(&self, when: &When) -> SimDuration {
         let address = Address { seed: self.seed, lineage: 0, entity: entity("plan") };
