@@ -35,7 +35,7 @@ use super::tcp::{Connection, Neighbour};
 use super::time::{SimDuration, SimTime};
 use super::trace::Letter;
 use super::trigger::{MarkHit, Passed, Triggers};
-use super::volume::Volume;
+use super::volume::{AnyFile, Volume};
 use crate::collections::OrdMap;
 
 /// What became of a process.
@@ -212,6 +212,8 @@ pub(super) struct Core {
     pub(super) devices: Vec<Device>,
     pub(super) operations: Vec<Option<Operation>>,
     pub(super) operations_free: Vec<u32>,
+    /// What files will hold, by the operation that replaces them.
+    pub(super) replacements: OrdMap<u32, Box<dyn AnyFile>>,
     pub(super) flows: Flows,
     pub(super) rounds: Rounds,
     pub(super) pinging: Pinging,
@@ -269,6 +271,7 @@ impl Core {
             devices: Vec::new(),
             operations: Vec::new(),
             operations_free: Vec::new(),
+            replacements: OrdMap::new(),
             flows: Flows::default(),
             rounds: Rounds::default(),
             pinging: Pinging::default(),
@@ -323,6 +326,14 @@ impl Core {
 
     #[inline(never)]
     pub(super) fn arm(&mut self, at: SimTime, tag: Tag, process: ProcessId) -> Handle {
+        if self.now < at && self.list.has_fresh_room(at) {
+            return self.list.fill_room(at, self.event, Event::timer(process, tag));
+        }
+        self.arm_near(at, tag, process)
+    }
+
+    #[inline(never)] // so that `arm` calls nothing on its usual way, and saves no registers
+    fn arm_near(&mut self, at: SimTime, tag: Tag, process: ProcessId) -> Handle {
         self.schedule_in_place(at, || Event::timer(process, tag))
     }
 

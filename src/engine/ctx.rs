@@ -243,7 +243,7 @@ impl<'a> Ctx<'a> {
         let (spoken, bytes) = (self.core.interface_of(conn), I::bytes(&message));
         let message = self.core.slabs.put::<I>(spoken, message);
         if gate.is_none() && self.is_plain() {
-            return self.core.send(conn, message, bytes, EventId(0));
+            return self.core.send_ungated(conn, message, bytes);
         }
         self.send_slot(conn, message, bytes, gate);
     }
@@ -459,6 +459,7 @@ impl<'a> Ctx<'a> {
         self.hold_until(self.work_done() + span);
     }
 
+    #[inline]
     fn hold_until(&mut self, done: SimTime) {
         if !self.spend() {
             return;

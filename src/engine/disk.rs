@@ -51,7 +51,8 @@ pub(super) struct Device {
     waiting: Vec<u32>,
 }
 
-#[derive(Clone)]
+/// It owns nothing, so that it is made in its place.
+#[derive(Clone, Copy)]
 pub(super) struct Operation {
     process: ProcessId,
     device: u32,
@@ -63,33 +64,19 @@ pub(super) struct Operation {
     due: Option<(SimTime, Handle)>,
 }
 
+#[derive(Clone, Copy)]
 enum OperationKind {
     Sync {
         file: FileName,
         covered: Coverage,
     },
+    /// What it will hold lies among the replacements.
     Replace {
         file: FileName,
-        data: Box<dyn AnyFile>,
     },
     Read,
     /// `statfs`.
     Space,
-}
-
-impl Clone for OperationKind {
-    fn clone(&self) -> OperationKind {
-        match self {
-            OperationKind::Sync { file, covered } => {
-                OperationKind::Sync { file: *file, covered: *covered }
-            }
-            OperationKind::Replace { file, data } => {
-                OperationKind::Replace { file: *file, data: data.clone_box() }
-            }
-            OperationKind::Read => OperationKind::Read,
-            OperationKind::Space => OperationKind::Space,
-        }
-    }
 }
 
 const DEVICE: Purpose = Purpose::named("engine/device");
@@ -132,8 +119,10 @@ impl Core {
     ) {
         let device = self.processes[process.index()].device;
         let (data, bytes) = content;
-        let kind = OperationKind::Replace { file, data };
-        self.start(Operation { process, device, tag, bytes, syncs: true, kind, due: None });
+        let kind = OperationKind::Replace { file };
+        let operation = Operation { process, device, tag, bytes, syncs: true, kind, due: None };
+        let slot = self.start(operation);
+        self.replacements.insert(slot, data);
     }
 
     pub(super) fn start_read(&mut self, process: ProcessId, bytes: u64, tag: Tag) {
@@ -163,7 +152,7 @@ impl Core {
     }
 
     #[inline(always)] // the operation is made in its place
-    fn start(&mut self, operation: Operation) {
+    fn start(&mut self, operation: Operation) -> u32 {
         let slot = self.operations_free.pop().unwrap_or_else(|| self.one_more_operation());
         let (device, looks) =
             (operation.device as usize, matches!(operation.kind, OperationKind::Space));
@@ -175,6 +164,7 @@ impl Core {
         } else {
             self.run_operation(slot);
         }
+        slot
     }
 
     #[cold]
@@ -215,19 +205,15 @@ impl Core {
         self.operations_free.push(slot);
         let operation = self.operations[slot as usize].take()?;
         let lies = self.devices[operation.device as usize].lies;
-        let volume = self.volume(operation.process);
-        let has_room = !volume.full;
         let done = match operation.kind {
-            OperationKind::Sync { file, covered } => volume.end_sync(file, covered, lies),
-            OperationKind::Replace { file, data } => {
-                if has_room && lies {
-                    volume.overwrite(file, data, operation.bytes);
-                } else if has_room {
-                    volume.install(file, data);
-                }
-                has_room
+            OperationKind::Sync { file, covered } => {
+                self.volume(operation.process).end_sync(file, covered, lies)
             }
-            OperationKind::Space => has_room,
+            OperationKind::Replace { file } => {
+                let data = self.replacements.remove(&slot).expect("it was kept for this");
+                self.volume(operation.process).end_replace(file, (data, operation.bytes), lies)
+            }
+            OperationKind::Space => !self.volume(operation.process).full,
             OperationKind::Read => true,
         };
         let outcome = if done { DiskOutcome::Done } else { DiskOutcome::Failed };
@@ -242,6 +228,7 @@ impl Core {
                 *operation = None;
             }
         }
+        self.replacements.retain(|slot, _| self.operations[*slot as usize].is_some());
     }
 
     /// What is no disk operation of its own: append, overwrite, truncate, rename. Returns what

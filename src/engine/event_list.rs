@@ -174,6 +174,14 @@ impl<E: Copy> EventList<E> {
         (self.free as usize) < self.nodes.len()
     }
 
+    /// Whether an event of that time would be a fresh one, and nothing must grow for it.
+    #[inline(always)]
+    pub(super) const fn has_fresh_room(&self, at: SimTime) -> bool {
+        self.bottom_end <= at.as_nanos()
+            && self.fresh.len() != self.fresh.capacity()
+            && self.has_room()
+    }
+
     /// [`EventList::schedule`] for who has asked whether there is room.
     #[inline(always)] // the event is written in its place, not copied there
     pub(super) fn fill_room(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
@@ -194,6 +202,12 @@ impl<E: Copy> EventList<E> {
         self.vacate(handle.slot as usize);
         self.unlink(handle.slot as usize, place);
         true
+    }
+
+    /// The same for one that has not entered the wheel yet, as most time-outs; `false` for others.
+    #[inline(always)]
+    pub(super) fn cancel_fresh(&mut self, handle: Handle) -> bool {
+        self.place_of(handle).is_some_and(|place| place.bucket == FRESH) && self.cancel(handle)
     }
 
     /// Cancels an event that is far off and schedules one that is due no sooner, in its place: the

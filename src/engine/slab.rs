@@ -9,11 +9,12 @@ use std::any::{Any, TypeId};
 use super::id::InterfaceId;
 use super::process::{Interface, Slot, Turn};
 
+/// No enum: one that is taken would be written over as a whole.
 #[derive(Clone)]
-enum Entry<M> {
-    Holds(M),
-    /// With the free one that is used after it.
-    Free(u32),
+struct Entry<M> {
+    message: Option<M>,
+    /// While it is free: the one that is used after it.
+    next: u32,
 }
 
 struct Slab<I: Interface> {
@@ -31,25 +32,20 @@ impl<I: Interface> Slab<I> {
     #[inline(always)]
     fn put(&mut self, message: I::Message) -> u32 {
         let entry = &mut self.entries[self.free as usize];
-        let Entry::Free(next) = *entry else { unreachable!("it was free") };
-        *entry = Entry::Holds(message);
-        std::mem::replace(&mut self.free, next)
+        assert!(entry.message.is_none(), "it was free");
+        entry.message.get_or_insert(message); // has nothing to drop
+        std::mem::replace(&mut self.free, entry.next)
     }
 
     #[inline(always)]
     fn take(&mut self, index: u32) -> I::Message {
-        let free = Entry::Free(std::mem::replace(&mut self.free, index));
-        match std::mem::replace(&mut self.entries[index as usize], free) {
-            Entry::Holds(message) => message,
-            Entry::Free(_) => panic!("a message is taken once"),
-        }
+        let entry = &mut self.entries[index as usize];
+        entry.next = std::mem::replace(&mut self.free, index);
+        entry.message.take().expect("a message is taken once")
     }
 
     fn peek(&self, index: u32) -> &I::Message {
-        match &self.entries[index as usize] {
-            Entry::Holds(message) => message,
-            Entry::Free(_) => panic!("the message has been taken"),
-        }
+        self.entries[index as usize].message.as_ref().expect("the message has been taken")
     }
 }
 
@@ -68,7 +64,7 @@ impl<I: Interface> AnySlab for Slab<I> {
         Box::new(Slab::<I> { entries: self.entries.clone(), free: self.free })
     }
     fn discard(&mut self, index: u32) {
-        if let Entry::Holds(_) = self.entries[index as usize] {
+        if self.entries[index as usize].message.is_some() {
             drop(self.take(index));
         }
     }
@@ -159,7 +155,7 @@ impl Slabs {
         let interface = self.interface::<I>();
         let slab = self.typed::<I>(interface);
         if !slab.has_room() {
-            slab.entries.push(Entry::Free(slab.free + 1));
+            slab.entries.push(Entry { message: None, next: slab.free + 1 });
         }
         Slot { interface, index: slab.put(message) }
     }

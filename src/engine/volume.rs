@@ -80,6 +80,7 @@ pub(super) fn single<R: Record>(record: R) -> Box<dyn AnyFile> {
     Box::new(log)
 }
 
+#[derive(Clone)]
 struct File {
     /// Which file it is, whatever it is called by now.
     inode: u64,
@@ -104,21 +105,9 @@ struct File {
     damaged: bool,
 }
 
-impl Clone for File {
-    fn clone(&self) -> File {
-        File {
-            inode: self.inode,
-            data: self.data.clone_box(),
-            synced: self.synced,
-            platter: self.platter.as_ref().map(|data| data.clone_box()),
-            cut: self.cut,
-            version: self.version,
-            bytes_unsynced: self.bytes_unsynced,
-            dirty_since: self.dirty_since,
-            short: self.short,
-            untold: self.untold,
-            damaged: self.damaged,
-        }
+impl Clone for Box<dyn AnyFile> {
+    fn clone(&self) -> Box<dyn AnyFile> {
+        self.clone_box()
     }
 }
 
@@ -279,6 +268,22 @@ impl Volume {
         self.overwrite(name, single(record), bytes);
     }
 
+    /// A file that was written aside takes the name. `false`: there was no room for it.
+    #[cold]
+    pub(super) fn end_replace(
+        &mut self,
+        name: FileName,
+        (data, bytes): (Box<dyn AnyFile>, u64),
+        lies: bool,
+    ) -> bool {
+        match (self.full, lies) {
+            (true, _) => {}
+            (false, true) => self.overwrite(name, data, bytes),
+            (false, false) => self.install(name, data),
+        }
+        !self.full
+    }
+
     /// As written, synced and renamed.
     pub(super) fn install(&mut self, name: FileName, data: Box<dyn AnyFile>) {
         let synced = data.len();
@@ -287,6 +292,7 @@ impl Volume {
         self.commit_journal();
     }
 
+    #[inline]
     fn commit_journal(&mut self) {
         if !std::mem::take(&mut self.any_cut) {
             return;
@@ -360,6 +366,7 @@ impl Volume {
     }
 
     /// A sync ends. `false`: the volume is full, or a write to the file had found no room.
+    #[inline]
     pub(super) fn end_sync(&mut self, name: FileName, covered: Coverage, lies: bool) -> bool {
         let full = self.full;
         let same = |file: &&mut File| file.inode == covered.inode;

@@ -252,6 +252,7 @@ impl Oracle {
     }
 
     /// One more entry of the history, in order of time, and what it says.
+    #[inline]
     pub fn observe(&mut self, entry: &Stamped, fact: &Fact) {
         let counted = self.formats.counted_on(fact);
         let fact = counted.as_ref().unwrap_or(fact);

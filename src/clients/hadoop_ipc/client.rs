@@ -82,6 +82,7 @@ impl<P: RpcInterface> IpcClient<P> {
     }
 
     /// Calls a server. The outcome comes as a completion, perhaps at once.
+    #[inline(always)]
     pub fn call(&mut self, key: ConnectionKey, request: P::Request, ctx: &mut Ctx<'_>) -> CallId {
         let call = self.next_call();
         self.repeat(key, (Attempt { call, retry: 0 }, P::StateId::default()), request, ctx);
@@ -155,6 +156,7 @@ impl<P: RpcInterface> IpcClient<P> {
 
     /// A connection's input. False: it is none of this client's, or no longer: its owner discards a
     /// message that nobody takes.
+    #[inline(always)]
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         if matches!(event, ConnEvent::Message(slot) if !ctx.is::<P>(slot)) {
             return false;

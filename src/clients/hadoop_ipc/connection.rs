@@ -89,6 +89,8 @@ pub(super) struct Connection<P: RpcInterface> {
     pub(super) conn: Option<Conn>,
     pub(super) queue: Line<Caller<P>>,
     tag_base: u32,
+    /// How long a read waits while calls are open; zero: for ever.
+    read_timeout: SimDuration,
     state: State,
     open: VecDeque<Open>,
     /// Calls come with the rounds of its owner.
@@ -96,13 +98,14 @@ pub(super) struct Connection<P: RpcInterface> {
 }
 
 impl<P: RpcInterface> Connection<P> {
-    pub(super) const fn new(key: ConnectionKey, serial: u64, tag_base: u32) -> Connection<P> {
+    pub(super) fn new(key: ConnectionKey, serial: u64, tag_base: u32) -> Connection<P> {
         Connection {
             key,
             serial,
             conn: None,
             queue: Line::new(),
             tag_base,
+            read_timeout: given_up_after(key.policy.socket_timeout()),
             state: State::New,
             open: VecDeque::new(),
             each_round: false,
@@ -377,12 +380,7 @@ impl<P: RpcInterface> Connection<P> {
 
     #[inline]
     fn patience(&self) -> Option<SimDuration> {
-        let policy = &self.key.policy;
-        let span = if self.open.is_empty() {
-            policy.max_idle
-        } else {
-            given_up_after(policy.socket_timeout())
-        };
+        let span = if self.open.is_empty() { self.key.policy.max_idle } else { self.read_timeout };
         (!span.is_zero() || self.open.is_empty()).then_some(span)
     }
 

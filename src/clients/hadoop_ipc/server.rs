@@ -149,11 +149,13 @@ impl<P: RpcInterface> IpcServer<P> {
     }
 
     /// The handler takes the next call.
+    #[inline]
     pub fn free_handler(&self, ctx: &mut Ctx<'_>) {
         ctx.release(self.handlers);
     }
 
     /// Answers a call; nothing, if its caller is gone.
+    #[inline]
     pub fn reply(
         &self,
         to: ReplyTo,

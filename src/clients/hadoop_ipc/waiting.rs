@@ -1,23 +1,23 @@
-//! Waiting: things with numbers that go up, which leave mostly in the order in which they came.
+//! Waiting: things with numbers that go up, of which most leave before the next one comes.
 //!
-//! Here: the room for them: a number leads to its thing without a search.
+//! Here: the room for them: the newest lies at hand.
 //! Never here: what waits, and for what.
-//! Modelled on: a sliding window.
+//! Modelled on: a queue with a bypass.
 
-use std::collections::VecDeque;
+use crate::collections::OrdMap;
 
 /// Things that wait; the first has number 1.
 #[derive(Clone, Debug)]
 pub struct Waiting<T> {
-    /// The place of one that has left stays while an older one waits.
-    things: VecDeque<Option<T>>,
-    /// How many places are gone.
-    gone: u64,
+    number_last: u64,
+    /// The thing of that number.
+    newest: Option<T>,
+    older: OrdMap<u64, T>,
 }
 
 impl<T> Default for Waiting<T> {
     fn default() -> Waiting<T> {
-        Waiting { things: VecDeque::new(), gone: 0 }
+        Waiting { number_last: 0, newest: None, older: OrdMap::new() }
     }
 }
 
@@ -25,29 +25,28 @@ impl<T> Waiting<T> {
     /// Its number.
     #[inline(always)]
     pub fn push(&mut self, thing: T) -> u64 {
-        self.things.push_back(Some(thing));
-        self.gone + self.things.len() as u64
+        if self.newest.is_some() {
+            self.make_room();
+        }
+        self.newest.get_or_insert(thing);
+        self.number_last += 1;
+        self.number_last
+    }
+
+    #[cold]
+    fn make_room(&mut self) {
+        self.older.extend(self.newest.take().map(|thing| (self.number_last, thing)));
     }
 
     /// Takes the thing of that number. `None`: it has left.
     #[inline(always)]
     pub fn take(&mut self, number: u64) -> Option<T> {
-        let place = usize::try_from(number.checked_sub(self.gone + 1)?).ok()?;
-        if place == 0 && self.things.len() == 1 {
-            self.gone += 1;
-            return self.things.pop_back()?; // as a rule nothing else waits
-        }
-        self.take_among_others(place)
+        if number == self.number_last { self.newest.take() } else { self.take_older(number) }
     }
 
-    #[inline(never)]
-    fn take_among_others(&mut self, place: usize) -> Option<T> {
-        let thing = self.things.get_mut(place)?.take();
-        while let Some(None) = self.things.front() {
-            self.things.pop_front();
-            self.gone += 1;
-        }
-        thing
+    #[cold]
+    fn take_older(&mut self, number: u64) -> Option<T> {
+        self.older.remove(&number)
     }
 }
 
@@ -66,6 +65,6 @@ mod tests {
             (waiting.take(1), waiting.take(4), waiting.take(3)),
             (None, Some("d"), Some("c"))
         );
-        assert!(waiting.things.is_empty());
+        assert!(waiting.newest.is_none() && waiting.older.is_empty());
     }
 }

@@ -133,6 +133,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
     }
 
     /// Calls through a proxy.
+    #[inline]
     pub fn invoke(
         &mut self,
         proxy: ProxyId,
@@ -159,6 +160,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
     }
 
     /// A connection's input. False: it is none of this handler's.
+    #[inline]
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let mine = self.ipc.on_connection(conn, event, ctx);
         self.drain(ctx);
@@ -166,6 +168,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
     }
 
     /// A timer's input. False: it is none of this handler's.
+    #[inline]
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let mine = if tag.kind == self.back_off_tag {
             self.on_slept(tag.arg, ctx);
@@ -317,6 +320,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
         self.send(call, Is::New, ctx);
     }
 
+    #[inline]
     fn finish(&mut self, call: CallId, result: Result<P::Response, Failure>, state_id: u64) {
         let Invocation { maybe_executed, .. } = self.calls.remove(&call).expect("a call ends once");
         self.finished.push_back(Finished { call, result, maybe_executed, state_id });

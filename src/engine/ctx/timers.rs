@@ -104,8 +104,13 @@ impl Ctx<'_> {
     }
 
     /// Disarms a timer. `false`: it had gone off or was never armed.
-    #[inline(never)]
+    #[inline]
     pub fn cancel(&mut self, timer: Timer) -> bool {
+        self.core.list.cancel_fresh(timer.0) || self.cancel_anywhere(timer)
+    }
+
+    #[inline(never)]
+    fn cancel_anywhere(&mut self, timer: Timer) -> bool {
         self.core.list.cancel(timer.0)
             || timer != Timer::NONE && self.core.parks(self.me) && self.cancel_parked(timer)
     }

@@ -42,6 +42,17 @@ impl Core {
     /// [`Core::transmit`] comes to for most is done here.
     #[inline(never)]
     pub(in crate::engine) fn send(&mut self, conn: Conn, message: Slot, bytes: u32, gate: EventId) {
+        self.send_in_place(conn, message, bytes, gate);
+    }
+
+    /// The same without a gate: all that it takes fits into registers.
+    #[inline(never)]
+    pub(in crate::engine) fn send_ungated(&mut self, conn: Conn, message: Slot, bytes: u32) {
+        self.send_in_place(conn, message, bytes, EventId(0));
+    }
+
+    #[inline(always)]
+    fn send_in_place(&mut self, conn: Conn, message: Slot, bytes: u32, gate: EventId) {
         if !self.is_plain(conn, message) {
             std::hint::cold_path();
             return self.send_anyhow(conn, message, gate);

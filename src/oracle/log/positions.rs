@@ -27,6 +27,7 @@ impl<T> Default for Positions<T> {
 
 impl<T: Copy> Positions<T> {
     /// What stands there, or puts `value` there. `Err`: it was too long ago to know.
+    #[inline]
     pub(super) fn get_or_insert(&mut self, at: Position, value: T) -> Result<T, Forgotten> {
         let (chunk, place) = place(at);
         if chunk < self.forgotten_below {
@@ -62,6 +63,7 @@ impl<T: Copy> Positions<T> {
     }
 
     /// What stands there.
+    #[inline]
     pub(super) fn get(&self, at: Position) -> Result<Option<T>, Forgotten> {
         let (chunk, place) = place(at);
         let last = self.chunks.last_key_value().filter(|(last, _)| **last == chunk);

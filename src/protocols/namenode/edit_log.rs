@@ -8,6 +8,7 @@
 //! `logEdit` holds it, and the namespace lock with it, so that one caller at a time waits.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 /// The queue is full: the caller waits, with its locks, until the running flush has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +33,7 @@ pub struct Batch<E> {
     /// Transaction id of the first edit; of the next one if there are none.
     pub first: u64,
     /// In order; empty when only a barrier asked for the flush.
-    pub edits: Vec<E>,
+    pub edits: Arc<[E]>,
     /// Together.
     pub bytes: u64,
 }
@@ -113,6 +114,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
     ///
     /// # Errors
     /// So many edits are pending that the caller must wait.
+    #[inline(always)]
     pub fn enqueue(
         &mut self,
         bytes: u32,
@@ -150,25 +152,28 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
     /// The sync thread's round: takes edits until the queue is empty, the buffer holds
     /// `capacity` bytes (`shouldForceSync`) or a barrier comes. `None`: a flush is under way, or
     /// there is nothing to do.
+    #[inline(always)]
     pub fn take_batch(&mut self, capacity: u64) -> Option<Batch<E>> {
         if self.flushing.is_some() || self.queue.is_empty() {
             return None;
         }
-        let mut batch = Batch { first: self.synced + 1, edits: Vec::with_capacity(1), bytes: 0 };
+        let (mut count, mut sum) = (0, 0);
+        while sum < capacity
+            && let Some(Entry::Edit { bytes, .. }) = self.queue.get(count)
+        {
+            (count, sum) = (count + 1, sum + u64::from(*bytes));
+        }
         let mut waiters = Vec::with_capacity(1);
-        while batch.bytes < capacity {
-            match self.queue.pop_front() {
-                Some(Entry::Edit { edit, bytes, waiter }) => {
-                    batch.edits.push(edit);
-                    batch.bytes += u64::from(bytes);
-                    waiters.extend(waiter);
-                }
-                Some(Entry::Barrier { waiter }) => {
-                    waiters.push(waiter);
-                    break;
-                }
-                None => break,
-            }
+        let edits = (0..count).map(|_| {
+            let Some(Entry::Edit { edit, waiter, .. }) = self.queue.pop_front() else {
+                unreachable!("they were counted")
+            };
+            waiters.extend(waiter);
+            edit
+        });
+        let batch = Batch { first: self.synced + 1, edits: edits.collect(), bytes: sum };
+        if let Some(Entry::Barrier { waiter }) = self.queue.pop_front_if(|_| sum < capacity) {
+            waiters.push(waiter);
         }
         let last = self.synced + batch.edits.len() as u64;
         assert!(last <= self.last, "a batch holds only what was given a transaction id");
@@ -177,6 +182,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
     }
 
     /// The flush has reached every required journal: whom to tell, in order.
+    #[inline]
     pub fn flushed(&mut self) -> Vec<W> {
         let (last, waiters) = self.flushing.take().expect("a flush was under way");
         assert!(self.synced <= last);
@@ -197,14 +203,14 @@ mod tests {
         let mut log = EditLog::open_after(100, 4_096);
         assert_eq!(log.enqueue(200, Some('a'), |txid| txid), Ok(101));
         let batch = log.take_batch(CAPACITY).unwrap();
-        assert_eq!((batch.first, batch.edits), (101, vec![101]));
+        assert_eq!((batch.first, batch.edits), (101, [101].into()));
         log.enqueue(200, Some('b'), |txid| txid).unwrap();
         log.enqueue(200, None, |txid| txid).unwrap();
         log.enqueue(200, Some('c'), |txid| txid).unwrap();
         assert_eq!(log.take_batch(CAPACITY), None, "one flush at a time");
         assert_eq!((log.flushed(), log.synced()), (vec!['a'], 101));
         let batch = log.take_batch(CAPACITY).unwrap();
-        assert_eq!((batch.first, batch.edits, batch.bytes), (102, vec![102, 103, 104], 600));
+        assert_eq!((batch.first, batch.edits, batch.bytes), (102, [102, 103, 104].into(), 600));
         assert_eq!((log.flushed(), log.synced()), (vec!['b', 'c'], 104));
         assert_eq!(log.take_batch(CAPACITY), None);
     }
@@ -241,9 +247,9 @@ mod tests {
         log.enqueue(1, Some(1), |txid| txid).unwrap();
         log.barrier(2);
         log.enqueue(1, Some(3), |txid| txid).unwrap();
-        assert_eq!(log.take_batch(CAPACITY).unwrap().edits, [1]);
+        assert_eq!(*log.take_batch(CAPACITY).unwrap().edits, [1]);
         assert_eq!(log.flushed(), [1, 2]);
-        assert_eq!(log.take_batch(CAPACITY).unwrap().edits, [2]);
+        assert_eq!(*log.take_batch(CAPACITY).unwrap().edits, [2]);
         log.flushed();
         log.barrier(4);
         assert!(log.take_batch(CAPACITY).unwrap().edits.is_empty());

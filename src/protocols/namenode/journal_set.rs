@@ -57,6 +57,7 @@ impl JournalSet {
     }
 
     /// Starts an operation.
+    #[inline]
     pub fn begin(&mut self, operation: Operation) -> Next {
         assert!(self.running.is_none(), "one operation at a time");
         self.running = Some((operation, 0));
@@ -64,6 +65,7 @@ impl JournalSet {
     }
 
     /// The journal that was asked has answered.
+    #[inline]
     pub fn answered(&mut self, ok: bool) -> Next {
         let (operation, at) = self.running.take().expect("a journal was asked");
         let journal = &mut self.journals[at];
@@ -85,6 +87,7 @@ impl JournalSet {
         self.ask_from(operation, at + 1)
     }
 
+    #[inline]
     fn ask_from(&mut self, operation: Operation, from: usize) -> Next {
         let wanted = |journal: &Journal| match operation {
             Operation::Recover | Operation::StartSegment => true,

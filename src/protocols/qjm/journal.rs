@@ -142,6 +142,7 @@ impl<E: Clone> Journal<E> {
         self.segments.put(LogFile { start, edits, in_progress: true });
     }
 
+    #[inline(always)]
     fn on_called(&mut self, call: Call<E>, out: &mut Outbox<Ask<E>>) {
         let unformatted_ok = match &call {
             Call::Heartbeat { .. }

@@ -54,6 +54,7 @@ impl TxId {
     }
 
     /// The last of `count` edits that begin here; `None` if there are none.
+    #[inline]
     pub fn last_of(self, count: u64) -> Option<TxId> {
         count.checked_sub(1).map(|before| self.plus(before))
     }

@@ -68,6 +68,9 @@ pub struct QuorumCall<T, F> {
     wait_from: Monotonic,
     wait_planned: SimDuration,
     answers: Vec<Option<Result<T, F>>>,
+    /// How many of them there are.
+    successes: usize,
+    failures: usize,
 }
 
 impl<T, F> QuorumCall<T, F> {
@@ -87,14 +90,19 @@ impl<T, F> QuorumCall<T, F> {
             wait_from: now,
             wait_planned: SimDuration::ZERO,
             answers: std::iter::repeat_with(|| None).take(loggers).collect(),
+            successes: 0,
+            failures: 0,
         }
     }
 
     /// A journal answered; each answers once.
+    #[inline(always)]
     pub fn answer(&mut self, from: LoggerId, answer: Result<T, F>) {
         let place = &mut self.answers[from.index()];
         assert!(place.is_none(), "two answers of one journal to one call");
-        *place = Some(answer);
+        self.successes += usize::from(answer.is_ok());
+        self.failures += usize::from(answer.is_err());
+        place.get_or_insert(answer);
     }
 
     /// The successes so far, by journal.
@@ -114,10 +122,10 @@ impl<T, F> QuorumCall<T, F> {
     }
 
     /// `waitFor`, from one wake-up to the next: an answer came or the wait is over.
+    #[inline(always)]
     pub fn look(&mut self, now: Monotonic) -> Verdict {
         self.make_up_for_pause(now, self.wait_planned);
-        let successes = self.successes().count();
-        let failures = self.failures().count();
+        let QuorumCall { successes, failures, .. } = *self;
         let enough = self.need.responses <= successes + failures
             || self.need.successes <= successes
             || self.need.failures_max < failures;

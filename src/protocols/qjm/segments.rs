@@ -64,6 +64,7 @@ impl Segments {
     }
 
     /// `count` more edits are in the file in progress at `start`.
+    #[inline]
     pub fn grow(&mut self, start: TxId, count: u64) {
         let files = self.files.entry(start).or_default();
         *files.in_progress.get_or_insert(0) += count;

@@ -295,6 +295,7 @@ impl<E: Clone> Writer<E> {
     }
 
     /// One step. `now` is the process's own clock.
+    #[inline(always)]
     pub fn step(&mut self, input: Input<E>, now: Monotonic, out: &mut Outbox<Ask<E>>) {
         match input {
             Input::Recover => {
@@ -397,6 +398,7 @@ impl<E: Clone> Writer<E> {
         }
     }
 
+    #[inline]
     fn submit(
         &mut self,
         logger: LoggerId,
@@ -432,6 +434,7 @@ impl<E: Clone> Writer<E> {
         false
     }
 
+    #[inline(always)]
     fn look(&mut self, now: Monotonic, out: &mut Outbox<Ask<E>>) {
         let Some(doing) = &mut self.doing else { return };
         let verdict = doing.quorum.look(now);

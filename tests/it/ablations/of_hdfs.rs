@@ -243,7 +243,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "namenode: a full buffer",
         dropped: "a batch takes all that is queued",
         file: "src/protocols/namenode/edit_log.rs",
-        at: "while «batch.bytes < capacity» {",
+        at: "while «sum < capacity»",
         instead: "true",
         test: "scenarios/cases/burst-behind-slow-journals.toml",
     },

@@ -198,6 +198,7 @@ impl Node {
 
     // Calls.
 
+    #[inline(always)]
     fn on_call(&mut self, incoming: Incoming<QJournal>, ctx: &mut Ctx<'_>) {
         let id = incoming.request.journal;
         let reply_to = incoming.reply_to;
@@ -219,6 +220,7 @@ impl Node {
         ctx.acquire(monitor, Tag::with(MONITOR, number));
     }
 
+    #[inline(always)]
     fn on_monitor(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         let incoming = self.calls.take(number).expect("a call waits for the monitor once");
         let id = incoming.request.journal;

@@ -5,8 +5,6 @@
 //! Modelled on: Hadoop `NameNodeRpcServer`, `FSNamesystem.mkdirs/startFile/delete/renameTo`,
 //! `FSEditLogAsync` (3.4.1).
 
-use std::sync::Arc;
-
 use super::blocks::Blocks;
 use super::journals::Work;
 use super::options::EDITS_PER_CALL_MAX;
@@ -387,6 +385,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// One edit for each change; the first names the call (of a creation `OP_ADD` does), the last
     /// has the answer wait for it.
+    #[inline]
     fn log_changes(
         &mut self,
         reply_to: ReplyTo,
@@ -443,6 +442,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     /// The retry cache learns the outcome; copies that waited look again.
+    #[inline]
     fn finish_once(&mut self, key: Option<CallKey>, payload: Option<u64>, ctx: &mut Ctx<'_>) {
         let Some(key) = key else { return };
         self.retry_cache.finish(key, payload);
@@ -496,8 +496,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             let log = self.edit_log.as_ref().expect("it gave a batch");
             let segment = log.segment_first().expect("edits go to an open segment");
             ctx.mark(const { marks::FLUSHING.mark() });
-            let edits: Arc<[Edit]> = batch.edits.into();
-            let work = FlushBatch { segment, first: batch.first, edits, bytes: batch.bytes };
+            let work =
+                FlushBatch { segment, first: batch.first, edits: batch.edits, bytes: batch.bytes };
             let ended = self.journals.begin(Work::Flush(work), ctx);
             return self.on_journals(ended, ctx);
         }

@@ -243,6 +243,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         Term(self.journals.shared.as_ref().map_or(0, SharedJournal::term))
     }
 
+    #[inline(always)]
     fn on_connection(
         &mut self,
         input: Input,

@@ -90,6 +90,7 @@ impl SharedJournal for QuorumJournal {
         self.on_input(input, ctx)
     }
 
+    #[inline]
     fn event(&mut self) -> Option<JournalEvent> {
         self.event().map(|event| match event {
             QuorumEvent::Written(outcome) => JournalEvent::Ended(written(outcome)),

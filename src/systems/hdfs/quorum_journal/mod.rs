@@ -424,6 +424,7 @@ impl QuorumJournal {
     // Inputs.
 
     /// An input. False: it is none of its.
+    #[inline(always)]
     pub fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) -> bool {
         let mine = match input {
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
@@ -474,6 +475,7 @@ impl QuorumJournal {
 
     // Calls.
 
+    #[inline(always)]
     fn call(&mut self, asked: Asked, call: Call<Edit>, ctx: &mut Ctx<'_>) {
         let (Asked::Writer { logger, .. } | Asked::Reader { logger, .. }) = asked;
         let process = self.setup.journal_nodes[logger.index()];
@@ -494,6 +496,7 @@ impl QuorumJournal {
     }
 
     /// Calls that ended, and what they set off, until nothing more ends at once.
+    #[inline(always)]
     fn settle(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(Completion { call, outcome, .. }) = self.ipc.completed() {
             let Some(at) = self.calls.iter().position(|(id, _)| *id == call) else { continue };
