@@ -104,7 +104,7 @@ pub struct DiskRules {
     /// The current epoch that a start finds: the file's, its temporary one's, the last zxid's.
     pub epoch_found: fn(Epoch, Option<Epoch>, Epoch) -> Epoch,
     /// Whether a start syncs the log that it reads: a kill may have left its end in memory alone.
-    /// And the first snapshot, without which no log is believed.
+    /// It waits until that succeeds. And the first snapshot, without which no log is believed.
     pub log_synced_at_start: bool,
     /// Whether `currentEpoch` waits for a log whose fsync has failed: that epoch outvotes servers
     /// with longer logs, so the history that it stands for must be on the disk first.

@@ -60,6 +60,11 @@ impl DiskEnd {
         }
     }
 
+    /// Whether the last sync of some log has failed.
+    pub(super) const fn has_unflushed(&self) -> bool {
+        !self.unflushed.is_empty()
+    }
+
     fn begin(&mut self, ticket: Option<Ticket>, stored: Vec<Stored>) -> Tag {
         self.writes_begun += 1;
         self.writes.insert(self.writes_begun, Write { ticket, stored, log: None, epoch: None });

@@ -47,6 +47,8 @@ const CONNECT: Purpose = Purpose::named("zk/first-connect");
 const START_SERVER: Purpose = Purpose::named("zk/start-server");
 const HOP: Purpose = Purpose::named("zk/election-hop");
 const ROLL: Purpose = Purpose::named("zk/snap-count");
+/// A start whose sync of the log has failed tries again so much later. No release syncs there.
+const SYNC_AGAIN: SimDuration = SimDuration::from_secs(1);
 
 /// Kinds of tags.
 mod kind {
@@ -139,6 +141,11 @@ impl ZooKeeperServer {
     /// The volume is read: into the first election.
     #[cold]
     fn loaded(&mut self, ctx: &mut Ctx<'_>) {
+        // What it read may be on no disk, and a new file behind it could leave a hole.
+        if self.disk.has_unflushed() {
+            ctx.arm(SYNC_AGAIN, Tag::new(kind::START));
+            return;
+        }
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
         let settings = self.options.zab.clone();
         let mut peer = Peer::recover(settings, self.options.rules, &files);
