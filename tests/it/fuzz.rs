@@ -521,24 +521,30 @@ fn an_fsync_that_failed_is_made_up_for_before_the_power_goes() {
     assert_eq!(case.run(256).violations, []);
 }
 
-/// A start fails to sync the log that a kill has left, begins another file, and is killed too.
+/// A start fails to sync the log that a kill has left. It goes on once there is room, and is
+/// killed too; if room comes only with its first election, it never does.
 #[test]
-fn a_start_syncs_every_log_file() {
-    let faults = r#"fault=[
-        { kind = "disk-full", target = "zk1", until = { mark = "zk/election-started", by = "zk1" },
-          on = { mark = "engine/disk-write", by = "zk1", after = "10us" } },
-        { kind = "kill", target = "zk1", for = "3s",
-          on = { mark = "engine/disk-write", by = "zk1", after = "20us" } },
-        { kind = "kill", target = "zk1", for = "1ms",
-          on = { mark = "engine/disk-write", by = "zk1", nth = 2, after = "10us" } },
-        { kind = "power-loss", target = "zk1", for = "1ms",
-          on = { mark = "zk/following", by = "zk1" } }]"#;
-    let multis = "workload=[{service='zk-write',clients=1,rate='1/s',mix={multi=1}}]";
-    let sets = ["config.zookeeper.profile=zookeeper-3.9", multis, faults];
-    let case = Case::load("zookeeper/epoch-before-log", &sets).expect("it is committed");
-    for record in (0..10).map(|seed| case.run(seed)) {
-        assert!(record.faults.iter().all(|fault| fault.at.is_some()));
-        assert_eq!(record.violations, []);
+fn a_start_waits_until_its_log_is_synced() {
+    let election = r#"until = { mark = "zk/election-started", by = "zk1" }"#;
+    for (end, goes_on) in [(r#"for = "6s""#, true), (election, false)] {
+        let faults = format!(
+            r#"fault=[
+            {{ kind = "disk-full", target = "zk1", {end},
+               on = {{ mark = "engine/disk-write", by = "zk1", after = "10us" }} }},
+            {{ kind = "kill", target = "zk1", for = "3s",
+               on = {{ mark = "engine/disk-write", by = "zk1", after = "20us" }} }},
+            {{ kind = "kill", target = "zk1", for = "1ms",
+               on = {{ mark = "engine/disk-write", by = "zk1", nth = 2, after = "10us" }} }},
+            {{ kind = "power-loss", target = "zk1", for = "1ms",
+               on = {{ mark = "zk/following", by = "zk1" }} }}]"#
+        );
+        let multis = "workload=[{service='zk-write',clients=1,rate='1/s',mix={multi=1}}]";
+        let sets = ["config.zookeeper.profile=zookeeper-3.9", multis, &faults];
+        let case = Case::load("zookeeper/epoch-before-log", &sets).expect("it is committed");
+        for record in (0..10).map(|seed| case.run(seed)) {
+            assert_eq!(record.faults.iter().all(|fault| fault.at.is_some()), goes_on, "{end}");
+            assert_eq!(record.violations, []);
+        }
     }
 }
 
