@@ -298,7 +298,8 @@ impl Search<'_> {
         let mut warm = caught(seed, &branch.plan, || (self.warm)(seed))?;
         warm.add_faults(&[looked_after()]);
         let zero = warm.now();
-        // He waits for some fault to end from now on: a run without any shows all its steps.
+        // Armed while the plan is open, that last act needs a fault to end before it. So a run
+        // without faults goes on to its horizon, and shows a sweep all its steps.
         warm.advance(zero);
         let mut trunk = Trunk::new(warm, &branch.plan);
         let mut futures = Vec::from_iter(branch.futures.iter().enumerate());
