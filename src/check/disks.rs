@@ -14,7 +14,7 @@ use super::failover::works;
 use super::finding::{Finding, Rule, Severity};
 use super::voters;
 use crate::engine::time::SimDuration;
-use crate::scenario::Said;
+use crate::scenario::{Said, directories};
 
 const NO_SYNC: Rule = Rule {
     id: "disks/zookeeper-without-sync",
@@ -156,13 +156,6 @@ fn snapshots_lost(design: &Design<'_>) -> Option<Drill> {
     Some(drill.advice(vec![zookeeper(TRUST, "false")]))
 }
 
-/// The local directories of a list, each as the path that it means.
-pub(super) fn directories(list: &str) -> Vec<&str> {
-    let all =
-        list.split(',').map(|one| one.trim().trim_start_matches("file://").trim_end_matches('/'));
-    all.filter(|one| !one.is_empty() && !one.starts_with("qjournal://")).collect()
-}
-
 fn no_queue(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let reads = design.reads(service.namenodes[0], "dfs.qjournal.queued-edits.limit.mb");
     let bytes = reads.text.parse::<i32>().ok()?.wrapping_mul(1 << 20);
@@ -192,7 +185,9 @@ fn few_directories(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Fin
         ["", ".required", ".minimum"].map(|rest| reads(&format!("dfs.namenode.edits.dir{rest}")));
     let edits = edits.text.replacen(&format!("${{{IMAGES}}}"), &reads(IMAGES).text, 1);
     let required = BTreeSet::from_iter(directories(&required.text));
-    let optional = directories(&edits).iter().filter(|one| !required.contains(*one)).count();
+    // The shared journal is required, wherever else it stands.
+    let is_optional = |one: &&str| !required.contains(one) && !one.starts_with("qjournal://");
+    let optional = directories(&edits).into_iter().filter(is_optional).count();
     let is_unknown = edits.split(',').any(|one| one.contains("${") && !one.contains('/'));
     if is_unknown || !(1..least.text.parse().ok()?).contains(&optional) {
         return None;

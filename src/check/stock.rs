@@ -6,12 +6,12 @@
 
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
-use super::disks::directories;
 use super::drill::{Drill, Load, Shows, fault, hadoop, seconds};
 use super::finding::{Finding, Rule, Severity};
 use super::timeouts::waits::is_quick_without_a_host;
 use super::{clients, failover, fencing};
 use crate::engine::time::SimDuration;
+use crate::scenario::directories;
 
 const PERIOD: &str = "dfs.ha.tail-edits.period";
 const IN_PROGRESS: &str = "dfs.ha.tail-edits.in-progress";

@@ -42,3 +42,4 @@ pub use vocabulary::Vocabulary;
 
 pub use crate::systems::hdfs::fencing::methods as fencing;
 pub use crate::systems::hdfs::file_system::linear_retry;
+pub use crate::systems::hdfs::namenode_roles::directories;

@@ -151,7 +151,7 @@ fn buffer_fits_a_call(config: &Config) -> Result<(), String> {
 }
 
 /// A list of paths or URIs, each as the path that it means.
-fn directories(list: &str) -> Vec<&str> {
+pub fn directories(list: &str) -> Vec<&str> {
     let dirs = list.split(',').map(str::trim).filter(|dir| !dir.is_empty());
     dirs.map(|dir| dir.strip_prefix("file://").unwrap_or(dir).trim_end_matches('/')).collect()
 }
