@@ -58,6 +58,12 @@ impl Keys {
         }
     }
 
+    /// What another file has said of a key, if that is something else.
+    pub(super) fn said_elsewhere(&self, name: &str, value: &str, at: Place) -> Option<Place> {
+        let (before, place) = self.found.get(name)?;
+        place.filter(|place| place.source != at.source && before != value)
+    }
+
     pub(super) fn add_for(&mut self, whom: String, name: String, value: String, place: Place) {
         self.overrides.entry(whom).or_default().insert(name, (value, Some(place)));
     }

@@ -40,7 +40,7 @@ const FLAGS: &str = include_str!("../../../scenarios/architectures/example/impal
 pub(crate) fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario), String> {
     let words = Vocabulary::of(&Registry::builtin());
     let one = |name: &str| files.iter().any(|file| file.0 == name).then(|| name.to_string());
-    let list = |name: &str| one(name).into_iter().collect();
+    let list = |name: &str| Vec::from_iter(one(name));
     let paths = Paths {
         hive_site: list("hive-site.xml"),
         my_cnf: list("my.cnf"),
@@ -48,7 +48,7 @@ pub(crate) fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario
         orchestrator_conf: one("orchestrator.conf.json"),
         haproxy_cfg: one("haproxy.cfg"),
         keepalived_conf: one("keepalived.conf"),
-        impala_flags: list("impala.flags"),
+        impala_flags: [list("impala.flags"), list("catalogd.flags")].concat(),
         hosts: one("hosts"),
         ..Paths::default()
     };
@@ -269,6 +269,19 @@ fn files_alone_stand_for_a_small_stack() {
     assert_eq!(roles.map(count), [1, 2, 3, 1, 1]);
     let (_, scenario) = import_files(&[("my.cnf", "[mysqld]\nslave-net-timeout=4\n")]).unwrap();
     assert_eq!(placed(&scenario), ["database database", "metastore metastore"]);
+}
+
+#[test]
+fn a_flag_in_which_two_daemons_differ_is_noted() {
+    let differs = |seconds: u32| {
+        let [one, other] =
+            [30, seconds].map(|value| format!("--statestore_subscriber_timeout_seconds={value}"));
+        let files = [("impala.flags", &*one), ("catalogd.flags", &*other)];
+        import_files(&files).unwrap().0.notes.into_iter().find(|note| note.contains("is another"))
+    };
+    let note = "catalogd.flags:1: statestore_subscriber_timeout_seconds is another in \
+                impala.flags: this one is taken for all";
+    assert_eq!([differs(30), differs(90)], [None, Some(note.to_string())]);
 }
 
 #[test]
