@@ -17,6 +17,7 @@ mod faults;
 mod fidelity;
 mod field;
 mod footprint;
+mod full_disks;
 mod fuzz;
 mod gates;
 mod html;

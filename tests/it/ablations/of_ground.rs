@@ -216,6 +216,22 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "an_fsync_that_failed_is_made_up_for_before_the_power_goes",
     },
     Ablation {
+        of: "zab: the log at a start",
+        dropped: "only its last file is synced",
+        file: "src/systems/zookeeper/server/disk.rs",
+        at: "has taken with it.\n        for log in «ctx.files(\"log\")» {",
+        instead: "Vec::from_iter(ctx.files(\"log\").pop())",
+        test: "a_start_syncs_every_log_file",
+    },
+    Ablation {
+        of: "zab: the log at a start",
+        dropped: "a start goes on though that sync has failed",
+        file: "src/systems/zookeeper/server/mod.rs",
+        at: "if «self.disk.has_unflushed()» {",
+        instead: "false",
+        test: "a_start_waits_until_its_log_is_synced",
+    },
+    Ablation {
         of: "zookeeper: request pipeline",
         dropped: "a read overtakes its session's write",
         file: "src/protocols/zookeeper/commit.rs",

@@ -501,7 +501,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         file: "src/systems/hdfs/streams/input.rs",
         at: "«self.dead = self.dead.with(self.node);»",
         instead: "",
-        test: "every_case_does_what_its_file_says",
+        test: "scenarios/cases/data/datanode-silent-impatient.toml",
     },
     Ablation {
         of: "nfs: hard mount",
