@@ -1,4 +1,4 @@
-//! Fuzz: drawn runs of one core in a second, over the two designs of `scenarios/fuzz`; and how
+//! Fuzz: drawn runs of one core in a second, over three designs of `scenarios/fuzz`; and how
 //! long a finding of four faults takes to be made small.
 #![expect(
     clippy::print_stdout,
@@ -66,7 +66,7 @@ fn main() {
     shrinks("hdfs-ha-busy", "HDFS-3891", &registry);
     shrinks("zookeeper", "ZOOKEEPER-1154", &registry);
     let words = Vocabulary::of(&registry);
-    for name in ["hdfs-ha", "zookeeper"] {
+    for name in ["hdfs-ha", "hdfs-ha-quiet", "zookeeper"] {
         let scenario =
             cases::scenario(&format!("../fuzz/{name}"), &["run.jitter=0s".to_string()], &registry);
         let palette = scenario.palette(&words);
@@ -93,7 +93,7 @@ fn main() {
         let (runs, events) = (searched.runs as f64 / wall, searched.events as f64 / wall / 1e6);
         let each = searched.events / searched.runs;
         println!(
-            "{name:<12} {runs:>6.0} runs/s of one core, {each} events each, {events:.2} M a second"
+            "{name:<14} {runs:>6.0} runs/s of one core, {each} events each, {events:.2} M a second"
         );
     }
 }
