@@ -514,7 +514,7 @@ impl Importer<'_> {
             if let Some(value) = self.checked(found.key, name, (&value, line.place))? {
                 if let Some(before) = keys.said_elsewhere(&found.name, &value, line.place) {
                     let other = self.sources.name(before.source);
-                    let note = format!("{name} is another in {other}: this one is taken for all");
+                    let note = format!("{name} differs in {other}: the last file counts for all");
                     self.notes.push((line.place, note));
                 }
                 keys.add_line(found.name, value, line);

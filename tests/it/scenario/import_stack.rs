@@ -277,10 +277,10 @@ fn a_flag_in_which_two_daemons_differ_is_noted() {
         let [one, other] =
             [30, seconds].map(|value| format!("--statestore_subscriber_timeout_seconds={value}"));
         let files = [("impala.flags", &*one), ("catalogd.flags", &*other)];
-        import_files(&files).unwrap().0.notes.into_iter().find(|note| note.contains("is another"))
+        import_files(&files).unwrap().0.notes.into_iter().find(|note| note.contains("differs in"))
     };
-    let note = "catalogd.flags:1: statestore_subscriber_timeout_seconds is another in \
-                impala.flags: this one is taken for all";
+    let note = "catalogd.flags:1: statestore_subscriber_timeout_seconds differs in \
+                impala.flags: the last file counts for all";
     assert_eq!([differs(30), differs(90)], [None, Some(note.to_string())]);
 }
 
