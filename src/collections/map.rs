@@ -38,10 +38,6 @@ pub struct OrdMap<K, V> {
     len: usize,
 }
 
-/// Where a key was found last. It may be stale or of another key: that costs a search.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Hint(Place);
-
 impl<K, V> OrdMap<K, V> {
     const CHUNK_LEN_MAX: usize = match CHUNK_BYTES.checked_div(size_of::<(K, V)>()) {
         Some(..8) => 8,
@@ -278,16 +274,42 @@ impl<K: Ord, V> OrdMap<K, V> {
         self.get(key).is_some()
     }
 
+    /// Where a key lies in a map so small that all entries are tried.
+    #[inline(always)]
+    fn scan<Q: Ord + ?Sized>(&self, key: &Q) -> Option<Option<usize>>
+    where
+        K: Borrow<Q>,
+    {
+        let is_small = self.lower.is_empty() && self.top.len() <= SCAN_MAX;
+        is_small.then(|| self.top.iter().position(|entry| entry.0.borrow() == key))
+    }
+
+    /// Whether a key is the highest one, as most are that are asked for.
+    #[inline(always)]
+    fn is_last<Q: Ord + ?Sized>(&self, key: &Q) -> bool
+    where
+        K: Borrow<Q>,
+    {
+        self.top.last().is_some_and(|last| last.0.borrow() == key)
+    }
+
     /// The value under a key.
     #[inline]
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
     {
-        match self.beside_last(key) {
-            Ordering::Greater => None,
-            Ordering::Equal => self.top.last().map(|last| &last.1),
-            Ordering::Less => self.place(key).ok().map(|(chunk, nth)| &self.chunk(chunk)[nth].1),
+        if self.is_last(key) { self.top.last().map(|last| &last.1) } else { self.find(key) }
+    }
+
+    #[inline(never)]
+    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
+    where
+        K: Borrow<Q>,
+    {
+        match self.scan(key) {
+            Some(nth) => Some(&self.top[nth?].1),
+            None => self.place(key).ok().map(|(chunk, nth)| &self.chunk(chunk)[nth].1),
         }
     }
 
@@ -297,10 +319,21 @@ impl<K: Ord, V> OrdMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        match self.beside_last(key) {
-            Ordering::Greater => None,
-            Ordering::Equal => self.top.last_mut().map(|last| &mut last.1),
-            Ordering::Less => Some(self.at(self.place(key).ok()?)),
+        if self.is_last(key) {
+            self.top.last_mut().map(|last| &mut last.1)
+        } else {
+            self.find_mut(key)
+        }
+    }
+
+    #[inline(never)]
+    fn find_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
+    where
+        K: Borrow<Q>,
+    {
+        match self.scan(key) {
+            Some(nth) => Some(&mut self.top[nth?].1),
+            None => Some(self.at(self.place(key).ok()?)),
         }
     }
 
@@ -342,6 +375,9 @@ impl<K: Ord, V> OrdMap<K, V> {
 
     #[inline(never)]
     fn insert_anywhere(&mut self, key: K, value: V) -> Option<V> {
+        if let Some(Some(nth)) = self.scan(&key) {
+            return Some(mem::replace(&mut self.top[nth].1, value));
+        }
         match self.place(&key) {
             Ok(place) => return Some(mem::replace(self.at(place), value)),
             Err(place) => self.put(place, (key, value)),
@@ -352,21 +388,15 @@ impl<K: Ord, V> OrdMap<K, V> {
     /// The place of a key, whether it has a value or not.
     #[inline]
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        let place = match self.beside_last(&key) {
-            Ordering::Equal => Ok((self.lower.len(), self.top.len() - 1)),
-            Ordering::Greater | Ordering::Less => self.place(&key),
-        };
-        Entry { place, map: self, key }
+        Entry { map: self, key }
     }
 
-    /// The same for who comes back to one key again and again.
-    #[inline(always)]
-    pub fn entry_near(&mut self, key: K, hint: &mut Hint) -> Entry<'_, K, V> {
-        let Hint((chunk, nth)) = *hint;
-        let is_there = self.chunk(chunk).get(nth).is_some_and(|entry| entry.0 == key);
-        let place = if is_there { Ok(hint.0) } else { self.place(&key) };
-        *hint = Hint(place.unwrap_or_else(|free| free));
-        Entry { place, map: self, key }
+    #[inline(never)]
+    fn find_or_put(&mut self, key: K, make: impl FnOnce() -> V) -> &mut V {
+        match self.place(&key) {
+            Ok(place) => self.at(place),
+            Err(place) => self.put(place, (key, make())),
+        }
     }
 
     /// The entries whose keys lie in a range, in order; none if it ends before it begins.
@@ -406,21 +436,22 @@ impl<K: Ord, V> OrdMap<K, V> {
     }
 }
 
-/// Where a key lies in a map, or would.
+/// A key of a map, which may have a value.
 #[derive(Debug)]
 pub struct Entry<'a, K, V> {
     map: &'a mut OrdMap<K, V>,
-    place: Result<Place, Place>,
     key: K,
 }
 
-impl<'a, K, V> Entry<'a, K, V> {
+impl<'a, K: Ord, V> Entry<'a, K, V> {
     /// Its value, which is made if there is none.
-    #[inline]
+    #[inline(always)]
     pub fn or_insert_with(self, make: impl FnOnce() -> V) -> &'a mut V {
-        match self.place {
-            Ok(place) => self.map.at(place),
-            Err(place) => self.map.put(place, (self.key, make())),
+        let Entry { map, key } = self;
+        match map.scan(&key) {
+            Some(Some(nth)) => &mut map.top[nth].1,
+            None if map.is_last(&key) => &mut map.top.last_mut().expect("it is the last").1,
+            Some(None) | None => map.find_or_put(key, make),
         }
     }
 
@@ -439,16 +470,10 @@ impl<'a, K, V> Entry<'a, K, V> {
         self.or_insert_with(V::default)
     }
 
-    /// Its value, if there is one.
-    #[inline]
-    pub fn found(self) -> Option<&'a mut V> {
-        Some(self.map.at(self.place.ok()?))
-    }
-
     /// Changes its value, if there is one.
     pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
-        if let Ok(place) = self.place {
-            change(self.map.at(place));
+        if let Some(value) = self.map.get_mut(&self.key) {
+            change(value);
         }
         self
     }

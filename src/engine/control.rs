@@ -333,12 +333,14 @@ impl World {
         self.rouse();
         let number = self.core.triggers.number();
         self.core.interceptions.arm(number, what);
+        self.core.refresh_watches_messages();
         number
     }
 
     /// Waits no longer.
     pub fn end_interception(&mut self, number: u32) {
         self.core.interceptions.end(number);
+        self.core.refresh_watches_messages();
     }
 
     /// From now on the passages of these count for an armed trigger, and nobody else's.

@@ -208,7 +208,7 @@ pub(super) struct Core {
     pub(super) slabs: Slabs,
     pub(super) held: Held,
     /// What was free and is granted when the step ends that asked for it.
-    pub(super) granted: VecDeque<(ProcessId, ResourceId, Tag)>,
+    pub(super) granted: Vec<(ProcessId, ResourceId, Tag)>,
     pub(super) devices: Vec<Device>,
     pub(super) operations: Vec<Option<Operation>>,
     pub(super) operations_free: Vec<u32>,
@@ -217,6 +217,9 @@ pub(super) struct Core {
     pub(super) flows: Flows,
     pub(super) rounds: Rounds,
     pub(super) pinging: Pinging,
+    /// Per process: its events were found to neither end a rest nor keep one from beginning. Who
+    /// may have changed that says `false`.
+    pub(super) apart: Vec<bool>,
     /// Everything is carried out.
     pub(super) sleepless: bool,
     pub(super) gates: OrdMap<(ProcessId, Gate), EventId>,
@@ -234,6 +237,8 @@ pub(super) struct Core {
     pub(super) census: Option<Census>,
     /// Every message sent, if the run is traced.
     pub(super) letters: Option<Log<Letter>>,
+    /// By one of those three: a flag, since every message asks.
+    pub(super) watches_messages: bool,
     pub(super) limit_hit: Option<&'static str>,
     pub(super) events_max: u64,
 }
@@ -267,7 +272,7 @@ impl Core {
             neighbours: OrdMap::new(),
             slabs: Slabs::default(),
             held: Held::default(),
-            granted: VecDeque::new(),
+            granted: Vec::new(),
             devices: Vec::new(),
             operations: Vec::new(),
             operations_free: Vec::new(),
@@ -275,6 +280,7 @@ impl Core {
             flows: Flows::default(),
             rounds: Rounds::default(),
             pinging: Pinging::default(),
+            apart: Vec::new(),
             sleepless: false,
             gates: OrdMap::new(),
             causes: Causes::default(),
@@ -289,6 +295,7 @@ impl Core {
             interceptions: Interceptions::default(),
             census: None,
             letters: None,
+            watches_messages: false,
             limit_hit: None,
             events_max: super::limits::EVENTS_PER_RUN_MAX,
         }
@@ -327,7 +334,7 @@ impl Core {
     #[inline(never)]
     pub(super) fn arm(&mut self, at: SimTime, tag: Tag, process: ProcessId) -> Handle {
         if self.now < at && self.list.has_fresh_room(at) {
-            return self.list.fill_room(at, self.event, Event::timer(process, tag));
+            return self.list.fill_fresh_room(at, self.event, Event::timer(process, tag));
         }
         self.arm_near(at, tag, process)
     }

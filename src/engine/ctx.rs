@@ -111,8 +111,14 @@ impl<'a> Ctx<'a> {
         }
     }
 
+    /// The same, out of the usual way.
+    #[inline(never)]
+    fn ask_aside(&mut self, effect: Effect) {
+        self.ask(effect);
+    }
+
     /// The same for an effect that owns what it carries.
-    #[inline]
+    #[inline(always)]
     fn ask_deed(
         &mut self,
         deed: impl FnOnce(&mut Core, ProcessId) -> Option<Crash> + Clone + Send + 'static,
@@ -123,7 +129,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn do_now(&mut self, deed: impl FnOnce(&mut Core, ProcessId) -> Option<Crash>) {
         if self.spend() {
             let crash = deed(self.core, self.me);
@@ -291,20 +297,25 @@ impl<'a> Ctx<'a> {
         self.ask(Effect::Close { conn, abort: true });
     }
 
-    #[inline]
+    #[inline(always)]
     fn change_volume(&mut self, change: impl FnOnce(&mut Volume) + Clone + Send + 'static) {
-        self.ask_deed(|core, me| core.change_volume(me, change));
+        self.ask_deed(
+            #[inline(always)]
+            |core, me| core.change_volume(me, change),
+        );
     }
 
     /// Writes behind a file's end; buffered until synced.
+    #[inline(always)]
     pub fn append<R: Record>(&mut self, file: FileName, record: R) {
-        self.change_volume(move |volume| volume.append(file, record));
+        self.change_volume(move |volume| volume.append(&file, record));
     }
 
     /// Writes several records by one call: a process that dies has written all of them or none.
+    #[inline(always)]
     pub fn append_all<R: Record>(&mut self, file: FileName, records: &[R]) {
         let append = move |volume: &mut Volume, records: &[R]| {
-            records.iter().for_each(|record| volume.append(file, record.clone()));
+            records.iter().for_each(|record| volume.append(&file, record.clone()));
         };
         if self.held.is_some() {
             let records = records.to_vec();
@@ -314,8 +325,9 @@ impl<'a> Ctx<'a> {
     }
 
     /// Replaces a one-record file in place, unsynced.
+    #[inline(always)]
     pub fn overwrite<R: Record>(&mut self, file: FileName, record: R) {
-        self.change_volume(move |volume| volume.overwrite_record(file, record));
+        self.change_volume(move |volume| volume.overwrite_record(&file, record));
     }
 
     /// Cuts a file after its first `keep` records, unsynced.
@@ -334,8 +346,12 @@ impl<'a> Ctx<'a> {
     }
 
     /// Makes what was written durable; the outcome comes when the device is done.
+    #[inline(always)]
     pub fn sync(&mut self, file: FileName, tag: Tag) {
-        self.ask(Effect::Sync { file, tag });
+        if self.is_plain() {
+            return self.core.start_sync(self.me, &file, tag);
+        }
+        self.ask_aside(Effect::Sync { file, tag });
     }
 
     /// Replaces a one-record file durably: temporary file, sync, rename.
@@ -404,6 +420,15 @@ impl<'a> Ctx<'a> {
     /// Asks for a resource; the grant comes as an input, in order.
     pub fn acquire(&mut self, resource: Resource, tag: Tag) {
         self.ask(Effect::Acquire { resource: resource.0, tag, shared: false });
+    }
+
+    /// Takes a resource without a grant, if that would be the next thing to happen anyway: for a
+    /// step that has nothing else to do. `false`: nothing was done.
+    pub fn acquire_at_once(&mut self, resource: Resource) -> bool {
+        let is_alone = self.is_plain() && self.core.granted.is_empty();
+        is_alone
+            && !(self.core.parks(self.me) || self.core.is_interrupted())
+            && self.core.processes[self.me.index()].resources[resource.0.index()].take(false)
     }
 
     /// Asks for a share of a lock.

@@ -115,9 +115,10 @@ impl Noise {
 fn philox(mut key: u64, mut left: u64, right: u64) -> [u64; 2] {
     // The key goes into the right word a round ahead: one step less between two multiplications.
     let mut keyed = key ^ right;
+    let step = std::hint::black_box(0x9e37_79b9_7f4a_7c15); // in a register, not ten constants
     for _round in 0..10 {
         let (low, high) = left.carrying_mul(0xd2b7_4407_b1ce_6e93, 0);
-        key = key.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        key = key.wrapping_add(step);
         (left, keyed) = (high ^ keyed, low ^ key);
     }
     [left, keyed ^ key]

@@ -40,7 +40,10 @@ pub(super) struct Device {
     pub(super) host: HostId,
     options: DiskOptions,
     noise: Noise,
-    operations: u64,
+    /// Syncs that have been drawn.
+    syncs: u64,
+    /// How long the next one takes: drawn before anybody waits for it.
+    sync_next: SimDuration,
     free_at: SimTime,
     /// Answers nothing since then.
     stalled: Option<SimTime>,
@@ -66,10 +69,7 @@ pub(super) struct Operation {
 
 #[derive(Clone, Copy)]
 enum OperationKind {
-    Sync {
-        file: FileName,
-        covered: Coverage,
-    },
+    Sync(Coverage),
     /// What it will hold lies among the replacements.
     Replace {
         file: FileName,
@@ -83,29 +83,38 @@ const DEVICE: Purpose = Purpose::named("engine/device");
 
 impl Device {
     pub(super) fn new(host: HostId, options: DiskOptions, address: Address) -> Device {
-        Device {
+        let mut device = Device {
             host,
             options,
-            noise: Noise::of(address, DEVICE, 0),
-            operations: 0,
+            noise: Noise::default(),
+            syncs: 1,
+            sync_next: SimDuration::ZERO,
             free_at: SimTime::START,
             stalled: None,
             lies: false,
             pace: Pace::default(),
             waiting: Vec::new(),
-        }
+        };
+        device.rekey(address);
+        device
     }
 
     pub(super) fn rekey(&mut self, address: Address) {
         self.noise = Noise::of(address, DEVICE, 0);
+        self.draw();
+    }
+
+    #[inline(always)]
+    fn draw(&mut self) {
+        self.sync_next = self.options.sync.of(self.noise.at(self.syncs).first());
     }
 }
 
 impl Core {
-    pub(super) fn start_sync(&mut self, process: ProcessId, file: FileName, tag: Tag) {
+    pub(super) fn start_sync(&mut self, process: ProcessId, file: &FileName, tag: Tag) {
         let state = &mut self.processes[process.index()];
         let covered = state.volume.coverage(file);
-        let kind = OperationKind::Sync { file, covered };
+        let kind = OperationKind::Sync(covered);
         let (device, bytes) = (state.device, covered.bytes);
         self.start(Operation { process, device, tag, bytes, syncs: true, kind, due: None });
     }
@@ -182,8 +191,9 @@ impl Core {
             span = SimDuration::from_secs(1).scaled(operation.bytes, bytes_s);
         }
         if operation.syncs {
-            device.operations += 1;
-            span += device.options.sync.of(device.noise.at(device.operations).first());
+            span += device.sync_next;
+            device.syncs += 1;
+            device.draw();
         }
         let from = device.free_at.max(self.now);
         device.free_at = from + device.pace.stretch(from, span);
@@ -206,8 +216,8 @@ impl Core {
         let operation = self.operations[slot as usize].take()?;
         let lies = self.devices[operation.device as usize].lies;
         let done = match operation.kind {
-            OperationKind::Sync { file, covered } => {
-                self.volume(operation.process).end_sync(file, covered, lies)
+            OperationKind::Sync(covered) => {
+                self.processes[operation.process.index()].volume.end_sync(covered, lies)
             }
             OperationKind::Replace { file } => {
                 let data = self.replacements.remove(&slot).expect("it was kept for this");

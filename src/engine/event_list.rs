@@ -28,6 +28,8 @@ const SPARSE: usize = 32;
 const PASSED_MAX: usize = 64;
 /// A bottom of fewer is gone through whole for a new event.
 const SHORT: usize = 6;
+/// Unless one of them is due so much later: then most are timers, and it passes few.
+const NEAR_NS: u64 = 4_000_000;
 /// So few are sorted by comparing them.
 const FEW: usize = 8;
 
@@ -195,6 +197,17 @@ impl<E: Copy> EventList<E> {
         Handle { slot, generation }
     }
 
+    /// The same for who has asked whether there is fresh room.
+    #[inline(always)]
+    pub(super) fn fill_fresh_room(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
+        let (slot, index) = (self.free, self.fresh.len() as u32);
+        self.fresh.push(Entry::next(at.as_nanos(), slot, &mut self.sequence_next));
+        let node = &mut self.nodes[slot as usize];
+        self.free = std::mem::replace(&mut node.place, Place { bucket: FRESH, index }).bucket;
+        (node.event, node.cause) = (event, cause.0 as u32);
+        Handle { slot, generation: node.generation }
+    }
+
     /// Takes an event out. `false`: it fired or was cancelled before.
     #[inline(always)]
     pub fn cancel(&mut self, handle: Handle) -> bool {
@@ -322,9 +335,10 @@ impl<E: Copy> EventList<E> {
         let entry = self.bottom.pop_if(|entry| entry.time <= until.as_nanos())?;
         assert!(self.now <= entry.time, "time ran backwards");
         self.now = entry.time;
-        let Node { event, cause, generation, .. } = self.vacate(entry.slot());
+        let generation = self.nodes[entry.slot()].generation;
+        let Node { event, cause, .. } = self.vacate(entry.slot());
         Some(Due {
-            handle: Handle { slot: entry.slot() as u32, generation: generation.wrapping_sub(1) },
+            handle: Handle { slot: entry.slot() as u32, generation },
             at: SimTime::from_nanos(entry.time),
             cause: EventId((*cause).into()),
             event,
@@ -428,7 +442,8 @@ impl<E: Copy> EventList<E> {
     /// Behind all that is due no later: few as a rule, since most of what comes in is due soon.
     #[inline(always)]
     fn put_in_bottom(&mut self, entry: Entry) {
-        if self.bottom.len() < SHORT {
+        let is_near = |latest: &Entry| latest.time < entry.time.wrapping_add(NEAR_NS);
+        if self.bottom.len() < SHORT && self.bottom.first().is_some_and(is_near) {
             // Where it belongs is a draw: no branch depends on that.
             let last = self.bottom.iter_mut().fold(entry, |moving, place| {
                 let (other, is_before) = (*place, place.time <= entry.time);

@@ -235,7 +235,7 @@ impl Core {
                 self.acquire(process, resource, (tag, shared));
             }
             Effect::Release { resource, shared } => self.release(process, resource, shared),
-            Effect::Sync { file, tag } => self.start_sync(process, file, tag),
+            Effect::Sync { file, tag } => self.start_sync(process, &file, tag),
             Effect::Read { bytes, tag } => self.start_read(process, bytes, tag),
             Effect::Space { tag } => self.start_space(process, tag),
             Effect::StartFlow { flow, to, bytes, rate_cap } => {
@@ -265,7 +265,7 @@ impl Core {
         if super::limits::WAITERS_MAX <= state.waiting() {
             self.hit_limit("WAITERS_MAX");
         } else if state.acquire(tag, shared, self.now).is_some() {
-            self.granted.push_back((process, resource, tag));
+            self.granted.push((process, resource, tag));
         }
     }
 }

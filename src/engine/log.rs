@@ -11,7 +11,7 @@ const CHUNK: usize = 64;
 /// An append-mostly list; cloning copies less than one chunk.
 #[derive(Clone, Debug)]
 pub struct Log<R> {
-    chunks: Vec<Arc<Vec<R>>>,
+    chunks: Vec<Arc<[R]>>,
     tail: Vec<R>,
 }
 
@@ -48,8 +48,9 @@ impl<R: Clone> Log<R> {
 
     #[cold]
     fn seal(&mut self) {
-        let full = std::mem::replace(&mut self.tail, Vec::with_capacity(CHUNK));
-        self.chunks.push(Arc::new(full));
+        // Copied at once, so that the next records get the same room, which is in the cache.
+        self.chunks.push(std::mem::take(&mut self.tail).into());
+        self.tail.reserve_exact(CHUNK);
     }
 
     /// The record at an index.
@@ -87,7 +88,7 @@ impl<R: Clone> Log<R> {
     pub fn truncate(&mut self, keep: usize) {
         while keep < self.chunks.len() * CHUNK {
             let chunk = self.chunks.pop().expect("the loop's condition");
-            self.tail = Arc::unwrap_or_clone(chunk);
+            self.tail = chunk.to_vec();
         }
         self.tail.truncate(keep - self.chunks.len() * CHUNK);
     }

@@ -14,6 +14,7 @@ pub mod ctx;
 mod death;
 pub mod dice;
 pub mod digest;
+mod directory;
 pub mod disk;
 mod dispatch;
 pub mod distributions;

@@ -63,11 +63,20 @@ impl ResourceState {
         }
     }
 
+    /// Takes it, if it is free and nobody is before.
+    #[inline(always)]
+    pub(super) fn take(&mut self, shared: bool) -> bool {
+        let is_free = self.queue.is_empty() && self.admits(shared);
+        if is_free {
+            self.admit(shared);
+        }
+        is_free
+    }
+
     /// The grant, at once if nobody is before.
     #[inline]
     pub(super) fn acquire(&mut self, tag: Tag, shared: bool, now: SimTime) -> Option<Grant> {
-        if self.queue.is_empty() && self.admits(shared) {
-            self.admit(shared);
+        if self.take(shared) {
             return Some(Grant { tag, since: now });
         }
         self.enqueue(Waiter { tag, shared, since: now });
@@ -115,12 +124,15 @@ impl World {
 
     fn grant_all(&mut self) {
         let mut left = GRANTS_AT_ONCE_MAX;
-        while let Some((process, _, tag)) = self.core.granted.front().copied() {
+        while let Some((process, _, tag)) = self.core.granted.first().copied() {
             if left == 0 || self.core.parks(process) || self.core.is_interrupted() {
                 return self.core.postpone_grants();
             }
             left -= 1;
-            self.core.granted.pop_front();
+            match self.core.granted.len() {
+                1 => self.core.granted.clear(), // `remove` calls `memmove` even for nothing
+                _ => _ = self.core.granted.remove(0),
+            }
             self.run(process, Input::Granted(tag));
         }
     }
@@ -134,6 +146,7 @@ mod tests {
     use crate::engine::net::LinkClasses;
     use crate::engine::note::Note;
     use crate::engine::process::Process;
+    use crate::engine::process::Resource;
     use crate::engine::time::SimDuration;
     use crate::engine::world::{HostOptions, ProcessOptions};
 
@@ -240,5 +253,40 @@ mod tests {
             world.advance(SimTime::START + SimDuration::from_secs(3));
             assert_eq!(told(&mut world), vec![2; usize::from(tells)]);
         }
+    }
+
+    /// Does something, then takes a lock without a grant; tells whether it could.
+    #[derive(Clone)]
+    struct Hasty(fn(Resource, &mut Ctx<'_>));
+
+    impl Process for Hasty {
+        fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+            if input == Input::Started {
+                ctx.arm(SimDuration::from_secs(1), Tag::new(0));
+            } else if input == Input::Timer(Tag::new(0)) {
+                let lock = ctx.lock("lock");
+                self.0(lock, ctx);
+                let kind = ctx.acquire_at_once(lock).into();
+                ctx.note(Note { kind, ..Note::default() });
+            }
+        }
+    }
+
+    #[test]
+    fn no_grant_is_needed_only_where_nothing_would_come_before_it() {
+        let takes = |before| {
+            let (mut world, _) = alone(Hasty(before));
+            world.advance(SimTime::START + SimDuration::from_secs(2));
+            told(&mut world).pop() == Some(1)
+        };
+        assert!(takes(|_, _| {}));
+        assert!(!takes(|lock, ctx| assert!(ctx.acquire_at_once(lock))), "it is held");
+        assert!(!takes(|_, ctx| ctx.work(SimDuration::from_millis(1))));
+        assert!(!takes(|_, ctx| ctx.note(Note::default())), "a trigger may wait for that");
+        assert!(!takes(|_, ctx| _ = ctx.arm(SimDuration::ZERO, Tag::new(1))));
+        assert!(!takes(|_, ctx| {
+            let other = ctx.lock("other");
+            ctx.acquire(other, Tag::new(1));
+        }));
     }
 }

@@ -34,7 +34,7 @@ impl Core {
     #[inline(always)]
     fn next_stirs_nothing(&self) -> bool {
         let process = self.list.first().and_then(|due| self.works_for(due.event));
-        process.is_some_and(|process| self.is_apart(process))
+        process.is_some_and(|process| self.apart[process.index()])
     }
 
     /// What is a habit goes to rest instead; what happens to those who take part in something that
@@ -51,7 +51,11 @@ impl Core {
                 return;
             }
             let process = self.happens_to(event);
-            if process.is_some_and(|one| self.is_apart(one)) || self.is_quiet(event) {
+            if let Some(one) = process.filter(|one| self.is_apart(*one)) {
+                self.apart[one.index()] = true;
+                return;
+            }
+            if self.is_quiet(event) {
                 return;
             }
             // An agent may kill its neighbours.

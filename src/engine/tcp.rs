@@ -257,7 +257,8 @@ impl Core {
     /// What is spoken on a connection, or was on a dead one.
     #[inline]
     pub(super) fn interface_of(&self, conn: Conn) -> InterfaceId {
-        self.conns.get(conn.slot()).map_or(InterfaceId(0), |connection| connection.interface)
+        let is_known = conn.slot() < self.conns.len();
+        if is_known { self.interface_at(conn.end) } else { InterfaceId(0) }
     }
 
     pub(super) fn interface_at(&self, end: u32) -> InterfaceId {

@@ -60,6 +60,7 @@ impl World {
         let next = EventId(self.core.event.0 + 1);
         self.core.causes.start(next, self.core.now, CAUSES_MAX);
         self.core.letters = Some(Log::new());
+        self.core.refresh_watches_messages();
     }
 
     /// Events of which causes were kept, in order.

@@ -5,49 +5,16 @@
 //! Modelled on: turmoil-fs's pending and durable writes; POSIX fsync and rename.
 
 use std::any::Any;
-use std::cmp::Ordering;
 
 use super::dice::{Words, below};
+pub use super::directory::FileName;
+use super::directory::{Directory, Habit, Place};
 use super::log::Log;
 use super::time::{SimDuration, SimTime};
-use crate::collections::OrdMap;
-use crate::collections::map::Hint;
 
 /// How long a change stays in memory alone if nobody syncs it: Linux writes back what has been
 /// dirty for 30 s (`dirty_expire_centisecs`), and looks every 5 s (`dirty_writeback_centisecs`).
 const WRITE_BACK: SimDuration = SimDuration::from_secs(35);
-
-/// Kind and number: `("edits_inprogress", 1001)`.
-#[derive(Clone, Copy, Debug, Eq)]
-pub struct FileName(pub &'static str, pub u64);
-
-impl PartialEq for FileName {
-    #[inline]
-    fn eq(&self, other: &FileName) -> bool {
-        self.1 == other.1 && (std::ptr::eq(self.0, other.0) || self.0 == other.0)
-    }
-}
-
-/// By kind, then by number. Each write looks its file up, and two kinds are one constant or differ
-/// early: a call of `memcmp` costs more than they do.
-impl Ord for FileName {
-    #[inline]
-    fn cmp(&self, other: &FileName) -> Ordering {
-        let kinds = if std::ptr::eq(self.0, other.0) {
-            Ordering::Equal
-        } else {
-            let firsts = self.0.as_bytes().first().cmp(&other.0.as_bytes().first());
-            firsts.then_with(|| self.0.cmp(other.0))
-        };
-        kinds.then(self.1.cmp(&other.1))
-    }
-}
-
-impl PartialOrd for FileName {
-    fn partial_cmp(&self, other: &FileName) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
 
 /// What a file holds.
 pub trait Record: Clone + Send + Sync + 'static {
@@ -111,19 +78,15 @@ impl Clone for Box<dyn AnyFile> {
     }
 }
 
-/// What a sync that was asked for now will cover.
-#[derive(Clone, Copy)]
+/// What a sync that was asked for now will cover; by default nothing, since inodes begin at 1.
+#[derive(Clone, Copy, Default)]
 pub(super) struct Coverage {
+    place: Place,
     inode: u64,
     pub(super) records: usize,
     pub(super) version: u64,
     pub(super) bytes: u64,
     short: bool,
-}
-
-impl Coverage {
-    /// Of a file that does not exist: inodes begin at 1.
-    const NOTHING: Coverage = Coverage { inode: 0, records: 0, version: 0, bytes: 0, short: false };
 }
 
 impl File {
@@ -192,10 +155,7 @@ pub(super) struct Clock {
 #[derive(Clone, Default)]
 pub(super) struct Volume {
     pub(super) clock: Clock,
-    files: OrdMap<FileName, File>,
-    /// Of the log that is written and synced, and of the file that is overwritten beside it.
-    log_at: Hint,
-    record_at: Hint,
+    files: Directory<File>,
     inode_last: u64,
     /// Which file was appended to last.
     appended: u64,
@@ -211,13 +171,14 @@ impl Volume {
     }
 
     pub(super) fn names(&self, kind: &'static str) -> Vec<FileName> {
-        self.files.iter().map(|(name, _)| *name).filter(|name| name.0 == kind).collect()
+        self.files.names().filter(|name| name.0 == kind).collect()
     }
 
-    pub(super) fn append<R: Record>(&mut self, name: FileName, record: R) {
-        let inodes = &mut self.inode_last;
-        let new = || File::new(next(inodes), Box::new(Log::<R>::new()));
-        let file = self.files.entry_near(name, &mut self.log_at).or_insert_with(new);
+    #[inline(never)]
+    pub(super) fn append<R: Record>(&mut self, name: &FileName, record: R) {
+        let place = self.files.place_of(name, Habit::Appends);
+        let place = place.unwrap_or_else(|| self.create::<R>(*name));
+        let file = self.files.at(place).expect("a name has a file");
         self.appended = file.inode;
         if self.full || file.untold {
             (file.short, file.untold) = (true, true);
@@ -226,7 +187,12 @@ impl Volume {
         file.changes(self.clock);
         file.bytes_unsynced += u64::from(record.bytes());
         let log = (&mut *file.data as &mut dyn Any).downcast_mut::<Log<R>>();
-        log.unwrap_or_else(|| wrong_type(name)).push(record);
+        log.unwrap_or_else(|| wrong_type(*name)).push(record);
+    }
+
+    #[cold]
+    fn create<R: Record>(&mut self, name: FileName) -> Place {
+        self.files.insert(name, File::new(next(&mut self.inode_last), Box::new(Log::<R>::new())))
     }
 
     /// In place, unsynced: a power loss may bring the old content back.
@@ -251,9 +217,11 @@ impl Volume {
     }
 
     /// The same of a one-record file; nothing is made anew if the platter's content is kept.
-    pub(super) fn overwrite_record<R: Record>(&mut self, name: FileName, record: R) {
+    #[inline(never)]
+    pub(super) fn overwrite_record<R: Record>(&mut self, name: &FileName, record: R) {
         let bytes = u64::from(record.bytes());
-        if let Some(file) = self.files.entry_near(name, &mut self.record_at).found()
+        if let Some(place) = self.files.place_of(name, Habit::Overwrites)
+            && let Some(file) = self.files.at(place)
             && file.platter.is_some()
             && !self.full
             && let Some(log) = (&mut *file.data as &mut dyn Any).downcast_mut::<Log<R>>()
@@ -265,7 +233,7 @@ impl Volume {
             file.bytes_unsynced += bytes;
             return;
         }
-        self.overwrite(name, single(record), bytes);
+        self.overwrite(*name, single(record), bytes);
     }
 
     /// A file that was written aside takes the name. `false`: there was no room for it.
@@ -294,11 +262,9 @@ impl Volume {
 
     #[inline]
     fn commit_journal(&mut self) {
-        if !std::mem::take(&mut self.any_cut) {
-            return;
-        }
-        for file in self.files.values_mut() {
-            file.platter.take_if(|_| std::mem::take(&mut file.cut));
+        if std::mem::take(&mut self.any_cut) {
+            std::hint::cold_path();
+            self.files.for_each(|file| _ = file.platter.take_if(|_| std::mem::take(&mut file.cut)));
         }
     }
 
@@ -321,9 +287,7 @@ impl Volume {
     }
 
     pub(super) fn rename(&mut self, from: FileName, to: FileName) {
-        if let Some(file) = self.files.remove(&from) {
-            self.files.insert(to, file);
-        }
+        self.files.rename(&from, to);
     }
 
     pub(super) fn remove(&mut self, name: FileName) {
@@ -334,8 +298,8 @@ impl Volume {
     /// none.
     pub(super) fn corrupt(&mut self, records: usize) -> bool {
         let appended = self.appended;
-        let last = |file: &&mut File| file.inode == appended && 0 < file.data.len();
-        let Some(file) = self.files.values_mut().find(last) else { return false };
+        let last = |file: &File| file.inode == appended && 0 < file.data.len();
+        let Some(file) = self.files.find(last) else { return false };
         file.data.truncate(file.data.len().saturating_sub(records));
         file.synced = file.synced.min(file.data.len());
         file.version += 1; // a sync under way covers what is gone
@@ -348,32 +312,34 @@ impl Volume {
     }
 
     pub(super) fn wipe(&mut self, kind: Option<&str>) {
-        self.files.retain(|name, _| kind.is_some_and(|kind| name.0 != kind));
+        let goes = |name: &FileName| kind.is_none_or(|kind| name.0 == kind);
+        let gone = Vec::from_iter(self.files.names().filter(goes));
+        gone.iter().for_each(|name| self.files.remove(name));
     }
 
     /// Upstream's writer hears of a write without room from that write: of one that came after this
     /// sync was asked for, a later sync tells.
     #[inline]
-    pub(super) fn coverage(&mut self, name: FileName) -> Coverage {
-        let file = self.files.entry_near(name, &mut self.log_at).found();
-        file.map_or(Coverage::NOTHING, |file| Coverage {
+    pub(super) fn coverage(&mut self, name: &FileName) -> Coverage {
+        let Some(place) = self.files.place_of(name, Habit::Appends) else {
+            return Coverage::default();
+        };
+        let file = self.files.at(place).expect("a name has a file");
+        Coverage {
+            place,
             inode: file.inode,
             records: file.data.len(),
             version: file.version,
             bytes: file.bytes_unsynced,
             short: std::mem::take(&mut file.short),
-        })
+        }
     }
 
     /// A sync ends. `false`: the volume is full, or a write to the file had found no room.
     #[inline]
-    pub(super) fn end_sync(&mut self, name: FileName, covered: Coverage, lies: bool) -> bool {
+    pub(super) fn end_sync(&mut self, covered: Coverage, lies: bool) -> bool {
         let full = self.full;
-        let same = |file: &&mut File| file.inode == covered.inode;
-        let file = match self.files.entry_near(name, &mut self.log_at).found().filter(same) {
-            Some(file) => Some(file),
-            None => self.files.values_mut().find(same), // it was renamed meanwhile
-        };
+        let file = self.files.at(covered.place).filter(|file| file.inode == covered.inode);
         let Some(file) = file else { return !full };
         let failed = covered.short || full;
         file.untold &= !covered.short;
@@ -386,12 +352,12 @@ impl Volume {
 
     /// Whoever had to be told of a failed write is gone.
     pub(super) fn forget_failures(&mut self) {
-        self.files.values_mut().for_each(|file| (file.short, file.untold) = (false, false));
+        self.files.for_each(|file| (file.short, file.untold) = (false, false));
     }
 
     /// Drops what lies behind the synced mark: the kernel may have written a part of it back.
     pub(super) fn lose_power(&mut self, mut draw: impl FnMut() -> Words) {
-        for file in self.files.values_mut() {
+        self.files.for_each(|file| {
             file.write_back(self.clock.reached);
             let Words([first, second]) = draw();
             if let Some(platter) = file.platter.take_if(|_| first & 1 == 0) {
@@ -405,7 +371,7 @@ impl Volume {
             file.synced = file.data.len();
             (file.platter, file.bytes_unsynced, file.dirty_since) = (None, 0, None);
             file.version += 1;
-        }
+        });
     }
 }
 
@@ -434,10 +400,10 @@ mod tests {
     #[test]
     fn power_loss_takes_what_a_kill_leaves() {
         let mut volume = Volume::default();
-        volume.append(EDITS, Batch(1));
-        let covered = volume.coverage(EDITS);
-        volume.append(EDITS, Batch(2));
-        assert!(volume.end_sync(EDITS, covered, false)); // the sync was asked for before batch 2
+        volume.append(&EDITS, Batch(1));
+        let covered = volume.coverage(&EDITS);
+        volume.append(&EDITS, Batch(2));
+        assert!(volume.end_sync(covered, false)); // the sync was asked for before batch 2
         assert_eq!(contents(&volume), [1, 2]); // after a kill
         volume.lose_power(|| Words([0, 0]));
         assert_eq!(contents(&volume), [1]);
@@ -450,9 +416,9 @@ mod tests {
             Clock { now, reached: now }
         };
         let mut volume = Volume { clock: at(10), ..Volume::default() };
-        volume.append(EDITS, Batch(1));
+        volume.append(&EDITS, Batch(1));
         volume.clock = at(50);
-        volume.append(EDITS, Batch(2));
+        volume.append(&EDITS, Batch(2));
         let mut stalled = volume.clone();
         volume.lose_power(|| Words([0, 0]));
         assert_eq!(contents(&volume), [1]);
@@ -465,11 +431,11 @@ mod tests {
     fn a_sync_follows_its_file_through_a_rename_and_spares_a_namesake() {
         let finalized = FileName("edits_finalized", 1);
         let mut volume = Volume::default();
-        volume.append(EDITS, Batch(1));
-        let covered = volume.coverage(EDITS);
+        volume.append(&EDITS, Batch(1));
+        let covered = volume.coverage(&EDITS);
         volume.rename(EDITS, finalized);
-        volume.append(EDITS, Batch(2)); // another file of the old name
-        assert!(volume.end_sync(EDITS, covered, false));
+        volume.append(&EDITS, Batch(2)); // another file of the old name
+        assert!(volume.end_sync(covered, false));
         volume.lose_power(|| Words([0, 0]));
         assert_eq!(volume.records::<Batch>(finalized).unwrap().len(), 1);
         assert_eq!(contents(&volume), [0_u32; 0]);
@@ -478,19 +444,19 @@ mod tests {
     #[test]
     fn a_write_without_room_fails_the_sync_that_is_asked_for_after_it() {
         let mut volume = Volume { full: true, ..Volume::default() };
-        let before = volume.coverage(EDITS);
-        volume.append(EDITS, Batch(1));
-        let after = volume.coverage(EDITS);
+        let before = volume.coverage(&EDITS);
+        volume.append(&EDITS, Batch(1));
+        let after = volume.coverage(&EDITS);
         volume.full = false;
-        assert!(volume.end_sync(EDITS, before, false));
-        volume.append(EDITS, Batch(2)); // there is room, but no hole must open
-        assert!(!volume.end_sync(EDITS, after, false));
+        assert!(volume.end_sync(before, false));
+        volume.append(&EDITS, Batch(2)); // there is room, but no hole must open
+        assert!(!volume.end_sync(after, false));
         assert_eq!(contents(&volume), [0_u32; 0]);
-        let behind = volume.coverage(EDITS);
-        assert!(!volume.end_sync(EDITS, behind, false));
-        volume.append(EDITS, Batch(3));
-        let next = volume.coverage(EDITS);
-        assert!(volume.end_sync(EDITS, next, false), "it is told once");
+        let behind = volume.coverage(&EDITS);
+        assert!(!volume.end_sync(behind, false));
+        volume.append(&EDITS, Batch(3));
+        let next = volume.coverage(&EDITS);
+        assert!(volume.end_sync(next, false), "it is told once");
         assert_eq!(contents(&volume), [3]);
     }
 
@@ -498,7 +464,7 @@ mod tests {
     fn corruption_takes_the_end_of_the_log_that_was_written_last() {
         let mut volume = Volume::default();
         assert!(!volume.corrupt(1));
-        (1..=3).for_each(|batch| volume.append(EDITS, Batch(batch)));
+        (1..=3).for_each(|batch| volume.append(&EDITS, Batch(batch)));
         volume.install(FileName("epoch", 0), single(Batch(9)));
         assert!(volume.corrupt(2) && volume.is_damaged(EDITS));
         assert_eq!(contents(&volume), [1]);
@@ -509,9 +475,9 @@ mod tests {
     #[test]
     fn a_cut_is_durable_with_the_next_sync_of_any_file() {
         let mut volume = Volume::default();
-        (1..=2).for_each(|batch| volume.append(EDITS, Batch(batch)));
-        let covered = volume.coverage(EDITS);
-        volume.end_sync(EDITS, covered, false);
+        (1..=2).for_each(|batch| volume.append(&EDITS, Batch(batch)));
+        let covered = volume.coverage(&EDITS);
+        volume.end_sync(covered, false);
         volume.truncate(EDITS, 1);
         let mut early = volume.clone();
         early.lose_power(|| Words([0, 0]));

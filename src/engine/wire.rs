@@ -5,7 +5,7 @@
 //! Modelled on: SimGrid's link sharing; switches that never block within a site.
 
 use super::core::Core;
-use super::id::{HostId, SiteId};
+use super::id::{HostId, ProcessId, SiteId};
 use super::impair::Impairment;
 use super::net::{CutId, FAR, LOOPBACK, Net, RACK, SITE};
 use super::time::{SimDuration, SimTime};
@@ -81,14 +81,14 @@ impl Net {
 
 impl Core {
     /// When a message is on its way: behind those before it, on what flows leave of the wire.
-    #[inline]
-    pub(super) fn serialize(&mut self, link: u16, path: [HostId; 2], bytes: u64) -> SimTime {
-        let [from, to] = path;
+    #[inline(always)]
+    pub(super) fn serialize(&mut self, link: u16, path: [ProcessId; 2], bytes: u64) -> SimTime {
+        let host = |side: usize| self.processes[path[side].index()].host;
         let busy = SimDuration::from_nanos(bytes * 1_000_000_000 / self.net.limit(link));
         if SITE < link || !self.flows.is_idle() || self.pinging.is_late(self.now) {
-            return self.serialize_beside_others(link, [from, to], busy);
+            return self.serialize_beside_others(link, [host(0), host(1)], busy);
         }
-        let free_at = &mut self.net.hosts[from.index()].nic_free_at;
+        let free_at = &mut self.net.hosts[host(0).index()].nic_free_at;
         *free_at = (*free_at).max(self.now) + busy;
         *free_at
     }

@@ -168,6 +168,7 @@ impl World {
         });
         self.core.waits.push(false);
         self.core.rounds.add_process();
+        self.core.apart.push(false);
         self.core.pinging.add_process(options.agent);
         self.processes.push(None);
         self.blueprints.push(None);
@@ -205,6 +206,7 @@ impl World {
     pub fn take_census(&mut self) {
         self.rouse();
         self.core.census = Some(Default::default());
+        self.core.refresh_watches_messages();
     }
 
     /// The counts so far.

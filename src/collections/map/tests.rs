@@ -13,7 +13,7 @@ type Large = [u64; 31];
 #[test]
 fn it_answers_as_a_tree_does() {
     let (mut map, mut tree) = (OrdMap::<u64, Large>::new(), BTreeMap::new());
-    let (mut forms, mut hint) = (Vec::new(), Hint::default());
+    let mut forms = Vec::new();
     for nth in 0..30_000_u64 {
         let mixed = |word: u64| (word ^ word >> 31).wrapping_mul(0x9E37_79B9_7F4A_7C15);
         let draw = |what: u64, below: u64| (mixed(mixed(8 * nth + what)) >> 32) % below;
@@ -35,10 +35,6 @@ fn it_answers_as_a_tree_does() {
             }
             20..35 => assert_eq!(map.remove(&key), tree.remove(&key)),
             35..65 => assert_eq!(map.insert(key, value), tree.insert(key, value)),
-            65..70 => assert_eq!(
-                map.entry_near(key, &mut hint).or_insert(value),
-                tree.entry(key).or_insert(value)
-            ),
             _ => assert_eq!(
                 map.entry(key).and_modify(|old| old[1] += 1).or_insert(value),
                 tree.entry(key).and_modify(|old| old[1] += 1).or_insert(value)
@@ -46,10 +42,6 @@ fn it_answers_as_a_tree_does() {
         }
         assert_eq!((map.len(), map.get(&key)), (tree.len(), tree.get(&key)));
         assert_eq!(map.get_mut(&key), tree.get_mut(&key));
-        // The hint is of another key, or of this one before the map changed; then of this one.
-        for _ in 0..2 {
-            assert_eq!(map.entry_near(key, &mut hint).found(), tree.get_mut(&key));
-        }
         assert!(map.iter().eq(&tree) && map.values_mut().rev().eq(tree.values_mut().rev()));
         assert_eq!(map, OrdMap::from_iter(tree.clone()), "however it is cut");
 

@@ -135,8 +135,10 @@ impl Core {
             for conn in pings.on {
                 let peer = self.process_at(conn.peer().end);
                 self.pinging.disturbing[peer.index()] = true;
+                self.apart[peer.index()] = false;
             }
             self.pinging.disturbing[owner.index()] |= !pings.apart;
+            self.apart[owner.index()] = false;
             self.pinging.disturbed = self.pinging.disturbed.max(self.now);
         }
         self.pinging.remembered = self.pinging.remembered.max(pings.remembered);

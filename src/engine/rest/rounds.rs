@@ -161,6 +161,7 @@ impl Core {
             self.rounds.of_process.iter_mut().for_each(|his| his.retain(|one| *one != number));
             for process in everybody.clone() {
                 self.rounds.of_process[process.index()].push(number);
+                self.apart[process.index()] = false;
             }
             let round = &mut self.rounds.all[at];
             (round.processes, round.habit) = (everybody.copied().collect(), None);
@@ -180,6 +181,7 @@ impl Core {
     pub(super) fn goes_to_rest(&mut self, number: u32, now: SimTime) -> bool {
         let may_rest = self.may_rest();
         let round = &mut self.rounds.all[number as usize];
+        round.processes.iter().for_each(|process| self.apart[process.index()] = false);
         let period = round.measure(now);
         round.said.end_period(&self.conns, self.census.as_ref());
         let last = std::mem::replace(&mut round.last, period);

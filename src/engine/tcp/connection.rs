@@ -175,7 +175,7 @@ impl Connection {
     /// A segment leaves for the other end; returns when it arrives there: behind those before it.
     #[inline]
     pub(super) fn depart(&mut self, from: usize, at: SimTime) -> SimTime {
-        self.pending += 1;
+        self.pending = self.pending.wrapping_add(1); // EVENTS_PENDING_MAX comes first
         let stream = &mut self.streams[from];
         stream.last_arrival = stream.last_arrival.max(at);
         stream.last_arrival

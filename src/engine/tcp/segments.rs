@@ -60,15 +60,22 @@ impl Core {
         let (slot, from) = split(conn.end);
         let gate = gate.max(self.led_by(slot)).0 as u32; // EVENTS_PER_RUN_MAX fits
         let link = self.conns[slot].streams[from].link;
-        if self.net.link(link).bandwidth_bytes_s != 0 {
+        if self.net.link(link).bandwidth_bytes_s != 0 || self.net.disturbances != 0 {
             return self.leave_in_turn(conn.end, message.index, gate, bytes);
         }
         self.leave(conn.end, message.index, gate, self.now);
     }
 
+    /// Behind what else is on its wire, and past faults if there are any.
     #[inline(never)]
     fn leave_in_turn(&mut self, end: u32, index: u32, gate: u32, bytes: u32) {
-        let left = self.queue_for_wire(split(end), bytes);
+        let (slot, from) = split(end);
+        if self.net.disturbances != 0 && !self.is_spared(slot) {
+            return self.transmit((slot, from), Kind::Data, index, EventId(gate.into()));
+        }
+        let is_limited = self.net.link(self.conns[slot].streams[from].link).bandwidth_bytes_s != 0;
+        let left =
+            if is_limited { self.queue_for_wire((slot, from), bytes.into()) } else { self.now };
         self.leave(end, index, gate, left);
     }
 
@@ -85,7 +92,7 @@ impl Core {
         self.schedule_in_place(at, || Event::Segment { end: end ^ 1, segment: segment() });
     }
 
-    /// Whether nobody watches a message, and nothing is in its way.
+    /// Whether nobody watches a message, and its connection is ready for it.
     #[inline(always)]
     fn is_plain(&self, conn: Conn, message: Slot) -> bool {
         let (slot, side) = (conn.slot(), conn.side());
@@ -95,13 +102,13 @@ impl Core {
             && connection.interface == message.interface
             && connection.established
             && connection.streams[side].is_ready()
-            && !self.watches_messages()
-            && (self.net.disturbances == 0 || self.is_spared(slot))
+            && !self.watches_messages
     }
 
-    #[inline(always)]
-    fn watches_messages(&self) -> bool {
-        self.census.is_some() || self.letters.is_some() || !self.interceptions.is_empty()
+    /// Sets the flag anew, when somebody begins or ceases to watch messages.
+    pub(in crate::engine) fn refresh_watches_messages(&mut self) {
+        self.watches_messages =
+            self.census.is_some() || self.letters.is_some() || !self.interceptions.is_empty();
     }
 
     /// Also where somebody counts messages or lies in wait for one.
@@ -172,8 +179,11 @@ impl Core {
         }
         let queues = is_limited && kind == Kind::Data;
         let message = Slot { interface: self.conns[slot].interface, index };
-        let left =
-            if queues { self.queue_for_wire(end, self.slabs.bytes(message)) } else { self.now };
+        let left = if queues {
+            self.queue_for_wire(end, self.slabs.bytes(message).into())
+        } else {
+            self.now
+        };
         let at = self.conns[slot].depart(from, left + latency);
         let end = end_of(slot, other(from));
         self.schedule(at, Event::Segment { end, segment: segment() });
@@ -201,9 +211,9 @@ impl Core {
 
     /// When a message has left its host, over a link that nothing ails.
     #[inline(always)]
-    fn queue_for_wire(&mut self, (slot, from): (usize, usize), bytes: u32) -> SimTime {
-        let link = self.conns[slot].streams[from].link;
-        self.serialize(link, self.path_of(slot, from), bytes.into())
+    fn queue_for_wire(&mut self, (slot, from): (usize, usize), bytes: u64) -> SimTime {
+        let Connection { streams, processes, .. } = &self.conns[slot];
+        self.serialize(streams[from].link, [processes[from], processes[other(from)]], bytes)
     }
 
     /// The same for any segment, over any link.
@@ -219,9 +229,8 @@ impl Core {
         }
         let message = Slot { interface: *interface, index: segment.index };
         let bytes = u64::from(self.slabs.bytes(message)) * self.copies(end, segment);
-        let path = self.path_of(slot, from);
-        let on_wire = if is_limited { self.serialize(link, path, bytes) } else { self.now };
-        self.squeeze(path, bytes, on_wire)
+        let on_wire = if is_limited { self.queue_for_wire(end, bytes) } else { self.now };
+        self.squeeze(self.path_of(slot, from), bytes, on_wire)
     }
 
     /// A segment reaches the kernel at `end`, unless the path was cut under it.

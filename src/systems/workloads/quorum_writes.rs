@@ -118,10 +118,9 @@ impl Leader {
             ctx.send::<Words>(writer, Word { who: 0, round });
         }
     }
-}
 
-impl Process for Leader {
-    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+    #[cold]
+    fn on_rare(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => (0..self.followers.len()).for_each(|whom| self.connect(whom, ctx)),
             Input::Timer(Tag { kind: RETRY, arg }) => {
@@ -140,19 +139,25 @@ impl Process for Leader {
                 }
             }
             Input::Connection(conn, ConnEvent::Accepted { .. }) => self.writer = Some(conn),
-            Input::Connection(conn, ConnEvent::Message(slot)) => {
-                let word = ctx.take::<Words>(slot);
-                if self.writer == Some(conn) {
-                    self.on_write(word.round, ctx);
-                } else {
-                    self.on_ack(word, ctx);
-                }
-            }
             Input::Connection(..)
             | Input::Disk(..)
             | Input::Granted(_)
             | Input::Flow(..)
             | Input::Admin(_) => {}
+        }
+    }
+}
+
+impl Process for Leader {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        let Input::Connection(conn, ConnEvent::Message(slot)) = input else {
+            return self.on_rare(input, ctx);
+        };
+        let word = ctx.take::<Words>(slot);
+        if self.writer == Some(conn) {
+            self.on_write(word.round, ctx);
+        } else {
+            self.on_ack(word, ctx);
         }
     }
 }
@@ -163,18 +168,11 @@ pub struct Follower;
 
 impl Process for Follower {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
-        match input {
-            Input::Started => ctx.listen::<Words>(PORT),
-            Input::Connection(conn, ConnEvent::Message(slot)) => {
-                let word = ctx.take::<Words>(slot);
-                ctx.send::<Words>(conn, word);
-            }
-            Input::Connection(..)
-            | Input::Timer(_)
-            | Input::Disk(..)
-            | Input::Granted(_)
-            | Input::Flow(..)
-            | Input::Admin(_) => {}
+        if let Input::Connection(conn, ConnEvent::Message(slot)) = input {
+            let word = ctx.take::<Words>(slot);
+            ctx.send::<Words>(conn, word);
+        } else if input == Input::Started {
+            ctx.listen::<Words>(PORT);
         }
     }
 }
