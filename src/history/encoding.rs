@@ -174,7 +174,7 @@ impl From<Fact> for Note {
 impl Fact {
     /// Reads a note back. `None`: no system writes this.
     #[expect(clippy::cast_possible_truncation, reason = "fields hold what `from` put there")]
-    #[inline]
+    #[inline(always)]
     pub fn read(note: &Note) -> Option<Fact> {
         let [a, b, c, d, e] = note.fields;
         let resource = ResourceName(a as u32);

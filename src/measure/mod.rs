@@ -172,7 +172,7 @@ impl Measures {
     }
 
     /// One more entry of the history, in order of time, and what it says.
-    #[inline]
+    #[inline(always)]
     pub fn observe(&mut self, entry: &Stamped, fact: &Fact) {
         if !self.early.is_empty() && self.since <= entry.at {
             self.begin();

@@ -20,9 +20,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct CopiesCounted;
 
 impl Checker for CopiesCounted {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::RECOUNTED]
-    }
+    const HEARS: &[u16] = &[kind::RECOUNTED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let Fact::Recounted { holder, copies, counted, .. } = *fact else { return };

@@ -15,7 +15,7 @@ pub(super) struct Formats(Vec<ResourceName>);
 
 impl Formats {
     /// The fact with its term counted on; none: it stays as it is.
-    #[inline]
+    #[inline(always)]
     pub(super) fn counted_on(&mut self, fact: &Fact) -> Option<Fact> {
         if let Fact::Formatted { resource } = *fact {
             self.0.push(resource);

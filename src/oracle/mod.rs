@@ -4,6 +4,7 @@
 //! Never here: protocol or system types.
 //! Modelled on: porcupine, openraft's invariants.
 
+mod checkers;
 pub mod copies;
 mod formats;
 #[cfg(test)]
@@ -27,8 +28,9 @@ use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::{Fact, ResourceName, ServiceName, kind};
+use crate::history::{Fact, ResourceName, ServiceName};
 
+use checkers::Checkers;
 use formats::Formats;
 use overdue::{GRACE, Overdue};
 pub use verdict::{Gap, Verdict, Violation};
@@ -161,9 +163,9 @@ struct Evidence {
 }
 
 /// One property, fed online; a plain value, so that a run can be forked.
-trait Checker: CloneChecker + Send + Sync + std::fmt::Debug {
+trait Checker {
     /// The kinds of facts that it looks at.
-    fn hears(&self) -> &'static [u16];
+    const HEARS: &[u16];
 
     /// One more of them, in order of time.
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings);
@@ -180,61 +182,10 @@ trait Checker: CloneChecker + Send + Sync + std::fmt::Debug {
     }
 }
 
-trait CloneChecker {
-    fn clone_box(&self) -> Box<dyn Checker>;
-}
-
-impl<C: Checker + Clone + 'static> CloneChecker for C {
-    fn clone_box(&self) -> Box<dyn Checker> {
-        Box::new(self.clone())
-    }
-}
-
-impl Clone for Box<dyn Checker> {
-    fn clone(&self) -> Box<dyn Checker> {
-        (**self).clone_box()
-    }
-}
-
-fn checkers() -> Vec<Box<dyn Checker>> {
-    vec![
-        Box::new(log::applied_survives::AppliedSurvives::default()),
-        Box::new(log::committed_survives::CommittedSurvives::default()),
-        Box::new(log::complete::Complete::default()),
-        Box::new(log::confirmed_is_durable::ConfirmedIsDurable::default()),
-        Box::new(log::fenced_copy::FencedCopy::default()),
-        Box::new(log::ids_unique::IdsUnique::default()),
-        Box::new(log::matching::LogMatching::default()),
-        Box::new(log::monotone_terms::MonotoneTerms::default()),
-        Box::new(log::one_writer::OneWriter::default()),
-        Box::new(log::promises::Promises::default()),
-        Box::new(process::patient::Patient::default()),
-        Box::new(process::rejoins::Rejoins::default()),
-        Box::new(process::restarts::Restarts::default()),
-        Box::new(role::belief::Belief::default()),
-        Box::new(role::calm::Calm::default()),
-        Box::new(role::led_again::LedAgain::default()),
-        Box::new(role::one_effect::OneEffect::default()),
-        Box::new(role::outlives::Outlives::default()),
-        Box::new(service::acked_writes::AckedWrites::default()),
-        Box::new(service::linearizable::Linearizable::default()),
-        Box::new(service::once::Once::default()),
-        Box::new(service::returns::Returns::default()),
-        Box::new(service::whole::Whole),
-        Box::new(session::consistent_reads::ConsistentReads::default()),
-        Box::new(session::ephemerals::Ephemerals),
-        Box::new(session::monotone::Monotone::default()),
-        Box::new(state::Converges::default()),
-        Box::new(copies::CopiesCounted),
-    ]
-}
-
 /// Every property at once.
 #[derive(Clone, Debug)]
 pub struct Oracle {
-    checkers: Vec<Box<dyn Checker>>,
-    /// Which of them hear of a kind of fact.
-    hearers: Arc<[Vec<usize>]>,
+    checkers: Box<Checkers>,
     formats: Formats,
     findings: Findings,
 }
@@ -242,28 +193,21 @@ pub struct Oracle {
 impl Oracle {
     /// A judge of one run.
     pub fn new(names: Names) -> Oracle {
-        let checkers = checkers();
-        let hearers = (0..kind::END).map(|kind| {
-            let hears = |at: &usize| checkers[*at].hears().contains(&kind);
-            (0..checkers.len()).filter(hears).collect()
-        });
         let findings = Findings { names, ..Findings::default() };
-        Oracle { hearers: hearers.collect(), checkers, formats: Formats::default(), findings }
+        Oracle { checkers: Box::default(), formats: Formats::default(), findings }
     }
 
     /// One more entry of the history, in order of time, and what it says.
-    #[inline]
+    #[inline(always)]
     pub fn observe(&mut self, entry: &Stamped, fact: &Fact) {
         let counted = self.formats.counted_on(fact);
         let fact = counted.as_ref().unwrap_or(fact);
-        for at in &self.hearers[usize::from(entry.note.kind)] {
-            self.checkers[*at].observe(entry, fact, &mut self.findings);
-        }
+        self.checkers.observe(entry, fact, &mut self.findings);
     }
 
     /// Whether something is still to come right that may do so by itself.
     pub fn waits(&self, now: SimTime) -> bool {
-        self.checkers.iter().any(|checker| checker.awaits(now).is_some())
+        self.checkers.await_any(now)
     }
 
     /// A model says that one of its invariants does not hold; `name` is `model/<name>`.
@@ -280,13 +224,7 @@ impl Oracle {
 
     /// Violations in order of time, and what was not looked at.
     pub fn finish(mut self, end: SimTime) -> (Vec<Violation>, Vec<Gap>) {
-        for checker in &mut self.checkers {
-            checker.finish(end, &mut self.findings);
-            if let Some(Property { name, .. }) = checker.awaits(end) {
-                let what = format!("{name}: the run ended before its grace was over");
-                self.findings.gaps.push(Gap::Unseen { what });
-            }
-        }
+        self.checkers.finish(end, &mut self.findings);
         let Findings { mut violations, gaps, .. } = self.findings;
         violations.sort_by_key(|violation| (violation.at, violation.property));
         (violations, gaps)
@@ -295,13 +233,13 @@ impl Oracle {
 
 /// Runs one checker over hand-written facts, a second apart; the n-th is event n, from 1.
 #[cfg(test)]
-fn judge(mut checker: impl Checker, facts: &[(ProcessId, Fact)]) -> (Vec<Violation>, Vec<Gap>) {
+fn judge<C: Checker>(mut checker: C, facts: &[(ProcessId, Fact)]) -> (Vec<Violation>, Vec<Gap>) {
     let mut findings = Findings::default();
     let mut at = SimTime::START;
     for (event, (by, fact)) in (1..).zip(facts) {
         at = at + crate::engine::time::SimDuration::from_secs(1);
         let entry = Stamped { at, by: *by, event: EventId(event), note: (*fact).into() };
-        if checker.hears().contains(&entry.note.kind) {
+        if C::HEARS.contains(&entry.note.kind) {
             checker.observe(&entry, fact, &mut findings);
         }
     }

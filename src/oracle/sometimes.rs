@@ -50,7 +50,7 @@ pub(crate) struct Sometimes {
 
 impl Sometimes {
     /// One more fact of the run.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn observe(&mut self, by: ProcessId, fact: &Fact) {
         if let Fact::Noted { name, .. } = *fact {
             self.reached.notes.insert(name);

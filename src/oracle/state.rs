@@ -51,9 +51,7 @@ pub(crate) struct Converges {
 }
 
 impl Checker for Converges {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::STATE, kind::COPY_PROMOTED]
-    }
+    const HEARS: &[u16] = &[kind::STATE, kind::COPY_PROMOTED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::CopyPromoted { resource, position } = *fact {

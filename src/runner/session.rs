@@ -28,6 +28,8 @@ use crate::oracle::{self, Oracle};
 use crate::scenario::Scenario;
 use crate::systems::{Names, Population, Registry, inspect};
 
+mod hearing;
+
 /// What a run is watched for, beyond what is always watched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Watch {
@@ -406,19 +408,6 @@ impl Session {
         }
     }
 
-    /// Tells all who watch what was noted; whether there was anything.
-    fn hear(&mut self) -> bool {
-        let mut notes = std::mem::take(&mut self.heard);
-        self.world.swap_notes(&mut notes);
-        for entry in &notes {
-            self.on_note(entry);
-        }
-        let any = !notes.is_empty();
-        notes.clear();
-        self.heard = notes;
-        any
-    }
-
     fn on_turn(&mut self, turn: Turn) {
         let Turn { at, process, life } = turn;
         self.turns.push(turn);
@@ -456,48 +445,6 @@ impl Session {
             }
             Fate::NeverStruck(_) => false,
         })
-    }
-
-    fn on_note(&mut self, entry: &Stamped) {
-        let Some(fact) = &Fact::read(&entry.note) else { return };
-        self.measures.observe(entry, fact);
-        self.oracle.observe(entry, fact);
-        self.sometimes.observe(entry.by, fact);
-        if let Some(behaviour) = &mut self.behaviour {
-            behaviour.observe(entry.at, entry.by, fact);
-        }
-        if let Fact::Durable { .. } = fact {
-            self.claims.has_stored(entry.by);
-        } else if Injuries::may_wait_for(fact) {
-            self.on_step(entry, fact);
-        }
-        if self.watch.story {
-            self.story.fact(entry, fact, (&self.world, &self.names));
-        }
-        if self.watch.history || self.watch.trace {
-            self.history.push(*entry);
-        }
-    }
-
-    /// A fact that a trigger may wait for.
-    #[inline(never)]
-    fn on_step(&mut self, entry: &Stamped, fact: &Fact) {
-        // A trigger knows a process by the role that it has just taken, or just lost.
-        let is_loss = matches!(fact, Fact::RoleLost { .. });
-        if !is_loss {
-            self.claims.observe(entry.by, fact);
-        }
-        if let Fact::Noted { name, .. } = *fact {
-            self.moments.noted(entry.at, name);
-            if self.audit_names.contains(&name) {
-                self.audits_open = self.audits_open.saturating_sub(1);
-            }
-        }
-        let who = (&*self.population, &*self.registry, &self.claims);
-        self.injuries.on_fact(entry, fact, &self.world, &who);
-        if is_loss {
-            self.claims.observe(entry.by, fact);
-        }
     }
 
     /// Goes on under another lineage, with new draws.

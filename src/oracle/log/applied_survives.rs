@@ -25,9 +25,7 @@ pub(crate) struct AppliedSurvives {
 }
 
 impl Checker for AppliedSurvives {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::ACKNOWLEDGED, kind::APPLIED]
-    }
+    const HEARS: &[u16] = &[kind::ACKNOWLEDGED, kind::APPLIED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let (Fact::Applied { resource, position, content, .. }

@@ -47,16 +47,14 @@ pub(crate) struct CommittedSurvives {
 }
 
 impl Checker for CommittedSurvives {
-    fn hears(&self) -> &'static [u16] {
-        &[
-            kind::ACKNOWLEDGED,
-            kind::DURABLE,
-            kind::APPLIED,
-            kind::TRUNCATED,
-            kind::ROLE_CLAIMED,
-            kind::ROLE_LOST,
-        ]
-    }
+    const HEARS: &[u16] = &[
+        kind::ACKNOWLEDGED,
+        kind::DURABLE,
+        kind::APPLIED,
+        kind::TRUNCATED,
+        kind::ROLE_CLAIMED,
+        kind::ROLE_LOST,
+    ];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::Acknowledged { resource, term, position, content } = *fact {

@@ -58,9 +58,8 @@ pub(crate) struct Complete {
 }
 
 impl Checker for Complete {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::ACKNOWLEDGED, kind::APPLIED, kind::RESTORED, kind::ROLE_CLAIMED, kind::TRUNCATED]
-    }
+    const HEARS: &[u16] =
+        &[kind::ACKNOWLEDGED, kind::APPLIED, kind::RESTORED, kind::ROLE_CLAIMED, kind::TRUNCATED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::Acknowledged { resource, term, position, .. } = *fact {

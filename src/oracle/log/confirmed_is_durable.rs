@@ -24,9 +24,7 @@ pub(crate) struct ConfirmedIsDurable {
 }
 
 impl Checker for ConfirmedIsDurable {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::DURABLE, kind::CONFIRMED]
-    }
+    const HEARS: &[u16] = &[kind::DURABLE, kind::CONFIRMED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::Durable { resource, term, position, .. } = *fact {

@@ -24,9 +24,7 @@ pub(crate) struct FencedCopy {
 }
 
 impl Checker for FencedCopy {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::DURABLE]
-    }
+    const HEARS: &[u16] = &[kind::DURABLE];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let Fact::Durable { resource, term, position, .. } = *fact else { return };

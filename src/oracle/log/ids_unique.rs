@@ -33,9 +33,7 @@ pub(crate) struct IdsUnique {
 }
 
 impl Checker for IdsUnique {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::ISSUED]
-    }
+    const HEARS: &[u16] = &[kind::ISSUED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         let Fact::Issued { resource, among, number } = *fact else { return };

@@ -31,9 +31,7 @@ pub(crate) struct LogMatching {
 }
 
 impl Checker for LogMatching {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::DURABLE, kind::APPLIED, kind::ACKNOWLEDGED]
-    }
+    const HEARS: &[u16] = &[kind::DURABLE, kind::APPLIED, kind::ACKNOWLEDGED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let (Fact::Durable { resource, term, position, content }

@@ -24,9 +24,7 @@ pub(crate) struct MonotoneTerms {
 }
 
 impl Checker for MonotoneTerms {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::TERM_BEGUN, kind::ROLE_CLAIMED]
-    }
+    const HEARS: &[u16] = &[kind::TERM_BEGUN, kind::ROLE_CLAIMED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let (Fact::TermBegun { resource, term }

@@ -27,9 +27,7 @@ pub(crate) struct OneWriter {
 }
 
 impl Checker for OneWriter {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::TERM_BEGUN]
-    }
+    const HEARS: &[u16] = &[kind::TERM_BEGUN];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let Fact::TermBegun { resource, term } = *fact else { return };

@@ -33,7 +33,7 @@ impl<T: Copy> Positions<T> {
         if chunk < self.forgotten_below {
             return Err(Forgotten);
         }
-        let entries = self.chunks.entry(chunk).or_insert_with(|| Arc::new([None; CHUNK]));
+        let entries = self.chunks.entry(chunk).or_insert_with(empty);
         if let Some(there) = entries[place] {
             return Ok(there);
         }
@@ -73,6 +73,11 @@ impl<T: Copy> Positions<T> {
             None => Ok(None),
         }
     }
+}
+
+#[cold]
+fn empty<T: Copy>() -> Arc<[Option<T>; CHUNK]> {
+    Arc::new([None; CHUNK])
 }
 
 /// Fell off the lower end.

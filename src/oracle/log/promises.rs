@@ -24,9 +24,7 @@ pub(crate) struct Promises {
 }
 
 impl Checker for Promises {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::PROMISED, kind::STARTED]
-    }
+    const HEARS: &[u16] = &[kind::PROMISED, kind::STARTED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if *fact == (Fact::Started { intact: false }) {

@@ -23,9 +23,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct Patient(OrdMap<ProcessId, (Monotonic, EventId)>);
 
 impl Checker for Patient {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::LISTENING, kind::GAVE_UP, kind::DIED]
-    }
+    const HEARS: &[u16] = &[kind::LISTENING, kind::GAVE_UP, kind::DIED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::Listening { clock } = *fact {

@@ -37,9 +37,7 @@ impl Rejoins {
 }
 
 impl Checker for Rejoins {
-    fn hears(&self) -> &'static [u16] {
-        HEARD
-    }
+    const HEARS: &[u16] = HEARD;
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         self.0.observe(entry, fact);

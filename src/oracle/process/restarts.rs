@@ -54,9 +54,7 @@ impl Restarts {
 }
 
 impl Checker for Restarts {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::STARTED, kind::DIED, kind::HEALED]
-    }
+    const HEARS: &[u16] = &[kind::STARTED, kind::DIED, kind::HEALED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let process = entry.by;

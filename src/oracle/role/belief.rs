@@ -52,9 +52,8 @@ impl Belief {
 }
 
 impl Checker for Belief {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::BELIEVED, kind::DIED, kind::HEALED]
-    }
+    const HEARS: &[u16] =
+        &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::BELIEVED, kind::DIED, kind::HEALED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::RoleClaimed { resource, role, .. } = *fact {

@@ -30,9 +30,7 @@ pub(crate) struct Calm {
 }
 
 impl Checker for Calm {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::HEALED, kind::ROLE_CLAIMED]
-    }
+    const HEARS: &[u16] = &[kind::HEALED, kind::ROLE_CLAIMED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if *fact == Fact::Healed {

@@ -38,9 +38,7 @@ impl LedAgain {
 }
 
 impl Checker for LedAgain {
-    fn hears(&self) -> &'static [u16] {
-        HEARD
-    }
+    const HEARS: &[u16] = HEARD;
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         self.members.observe(entry, fact);

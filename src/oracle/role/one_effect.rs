@@ -27,9 +27,7 @@ pub(crate) struct OneEffect {
 }
 
 impl Checker for OneEffect {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::ACKNOWLEDGED, kind::ROLE_CLAIMED, kind::ROLE_LOST]
-    }
+    const HEARS: &[u16] = &[kind::ACKNOWLEDGED, kind::ROLE_CLAIMED, kind::ROLE_LOST];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::RoleClaimed { resource, role: Role::Active | Role::Leader, .. } = *fact {

@@ -27,9 +27,7 @@ pub(crate) struct Outlives {
 }
 
 impl Checker for Outlives {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::DIED]
-    }
+    const HEARS: &[u16] = &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::DIED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::RoleClaimed { role: Role::Standby, .. } = *fact {

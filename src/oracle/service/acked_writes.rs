@@ -27,9 +27,7 @@ pub(crate) struct AckedWrites {
 }
 
 impl Checker for AckedWrites {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::INVOKED, kind::ENDED, kind::AUDITED]
-    }
+    const HEARS: &[u16] = &[kind::INVOKED, kind::ENDED, kind::AUDITED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         if let Fact::Invoked { service, op, write: true, .. } = *fact {

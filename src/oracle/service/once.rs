@@ -34,9 +34,7 @@ pub(crate) struct Once {
 }
 
 impl Checker for Once {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::EXECUTED]
-    }
+    const HEARS: &[u16] = &[kind::EXECUTED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         let Fact::Executed { resource, position, client, request } = *fact else { return };

@@ -54,9 +54,7 @@ pub(crate) struct Returns {
 }
 
 impl Checker for Returns {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::INVOKED, kind::TOUCHED, kind::ENDED, kind::HEALED, kind::DIED]
-    }
+    const HEARS: &[u16] = &[kind::INVOKED, kind::TOUCHED, kind::ENDED, kind::HEALED, kind::DIED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let group = findings.names.groups.get(entry.by.index()).copied().unwrap_or_default();

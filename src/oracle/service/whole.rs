@@ -20,9 +20,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct Whole;
 
 impl Checker for Whole {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::FOUND]
-    }
+    const HEARS: &[u16] = &[kind::FOUND];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let Fact::Found { service, parts, of, .. } = *fact else { return };

@@ -46,9 +46,7 @@ pub(crate) struct ConsistentReads {
 const NOTHING: ContentHash = ContentHash(0);
 
 impl Checker for ConsistentReads {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::TOUCHED, kind::ANSWERED, kind::ENDED]
-    }
+    const HEARS: &[u16] = &[kind::TOUCHED, kind::ANSWERED, kind::ENDED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         if let Fact::Touched { op, object, action, content } = *fact {

@@ -20,9 +20,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct Ephemerals;
 
 impl Checker for Ephemerals {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::OWNED]
-    }
+    const HEARS: &[u16] = &[kind::OWNED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::Owned { session, known: false, .. } = *fact {

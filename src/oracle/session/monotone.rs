@@ -26,9 +26,7 @@ pub(crate) struct Monotone {
 }
 
 impl Checker for Monotone {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::ANSWERED]
-    }
+    const HEARS: &[u16] = &[kind::ANSWERED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         let Fact::Answered { session, position, .. } = *fact else { return };

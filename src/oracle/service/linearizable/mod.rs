@@ -81,9 +81,8 @@ impl Linearizable {
 }
 
 impl Checker for Linearizable {
-    fn hears(&self) -> &'static [u16] {
-        &[kind::TOUCHED, kind::ANSWERED, kind::ENDED, kind::ROLE_CLAIMED, kind::ROLE_LOST]
-    }
+    const HEARS: &[u16] =
+        &[kind::TOUCHED, kind::ANSWERED, kind::ENDED, kind::ROLE_CLAIMED, kind::ROLE_LOST];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         self.count += 1;

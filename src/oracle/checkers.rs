@@ -1,0 +1,88 @@
+//! Checkers: all of them, each under a name of its own.
+//!
+//! Here: the list, and telling a fact to those who hear of its kind.
+//! Never here: a property.
+//! Modelled on: -
+
+use super::{
+    Checker, Findings, Gap, Property, copies, log, process, role, service, session, state,
+};
+use crate::engine::note::Stamped;
+use crate::engine::time::SimTime;
+use crate::history::Fact;
+
+/// Fields and no list of objects: a call that goes to another checker each time is never foreseen
+/// by the processor, and costs more than most of them do.
+macro_rules! checkers {
+    ($($name:ident: $checker:ty,)*) => {
+        #[derive(Clone, Debug, Default)]
+        pub(super) struct Checkers {
+            $($name: $checker,)*
+        }
+
+        impl Checkers {
+            #[inline(always)]
+            pub(super) fn observe(&mut self, entry: &Stamped, fact: &Fact, to: &mut Findings) {
+                let kind = 1 << entry.note.kind;
+                $(if const { bits(<$checker>::HEARS) } & kind != 0 {
+                    self.$name.observe(entry, fact, to);
+                })*
+            }
+
+            pub(super) fn await_any(&self, now: SimTime) -> bool {
+                $(self.$name.awaits(now).is_some())||*
+            }
+
+            pub(super) fn finish(&mut self, end: SimTime, findings: &mut Findings) {
+                $(finish(&mut self.$name, end, findings);)*
+            }
+        }
+    };
+}
+
+checkers! {
+    applied_survives: log::applied_survives::AppliedSurvives,
+    committed_survives: log::committed_survives::CommittedSurvives,
+    complete: log::complete::Complete,
+    confirmed_is_durable: log::confirmed_is_durable::ConfirmedIsDurable,
+    fenced_copy: log::fenced_copy::FencedCopy,
+    ids_unique: log::ids_unique::IdsUnique,
+    matching: log::matching::LogMatching,
+    monotone_terms: log::monotone_terms::MonotoneTerms,
+    one_writer: log::one_writer::OneWriter,
+    promises: log::promises::Promises,
+    patient: process::patient::Patient,
+    rejoins: process::rejoins::Rejoins,
+    restarts: process::restarts::Restarts,
+    belief: role::belief::Belief,
+    calm: role::calm::Calm,
+    led_again: role::led_again::LedAgain,
+    one_effect: role::one_effect::OneEffect,
+    outlives: role::outlives::Outlives,
+    acked_writes: service::acked_writes::AckedWrites,
+    linearizable: service::linearizable::Linearizable,
+    once: service::once::Once,
+    returns: service::returns::Returns,
+    whole: service::whole::Whole,
+    consistent_reads: session::consistent_reads::ConsistentReads,
+    ephemerals: session::ephemerals::Ephemerals,
+    monotone: session::monotone::Monotone,
+    converges: state::Converges,
+    copies: copies::CopiesCounted,
+}
+
+fn finish(checker: &mut impl Checker, end: SimTime, findings: &mut Findings) {
+    checker.finish(end, findings);
+    if let Some(Property { name, .. }) = checker.awaits(end) {
+        let what = format!("{name}: the run ended before its grace was over");
+        findings.gaps.push(Gap::Unseen { what });
+    }
+}
+
+/// One for each kind of fact.
+const fn bits(kinds: &[u16]) -> u64 {
+    match kinds {
+        [] => 0,
+        [kind, others @ ..] => 1 << *kind | bits(others),
+    }
+}
