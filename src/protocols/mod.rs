@@ -19,6 +19,25 @@ pub mod zookeeper;
 
 pub use bug::{Bug, Difficulty};
 
+/// Who hears what a protocol asks for: an [`Outbox`], or a process that does each thing at once.
+/// That spares the copies of a protocol through which every write goes; it cannot answer.
+pub trait Sink<E> {
+    /// One more effect.
+    fn ask(&mut self, effect: E);
+    /// Records `name` as broken unless it holds.
+    fn invariant(&mut self, name: &'static str, holds: bool);
+}
+
+impl<E> Sink<E> for Outbox<E> {
+    fn ask(&mut self, effect: E) {
+        Outbox::ask(self, effect);
+    }
+
+    fn invariant(&mut self, name: &'static str, holds: bool) {
+        Outbox::invariant(self, name, holds);
+    }
+}
+
 /// Effects in the order asked for, and invariants that did not hold.
 #[derive(Clone, Debug)]
 pub struct Outbox<E> {

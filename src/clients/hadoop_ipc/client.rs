@@ -119,17 +119,33 @@ impl<P: RpcInterface> IpcClient<P> {
         request: P::Request,
         ctx: &mut Ctx<'_>,
     ) {
-        let client = *self.client.get_or_insert_with(|| {
-            // A restarted process is another client: its calls are not repeats of earlier ones.
-            ClientId(ctx.dice(CLIENT_ID, u64::from(ctx.starts())).first())
-        });
-        let index = self.connections.iter().rposition(|c| c.key == key).unwrap_or_else(|| {
-            self.serials += 1;
-            self.connections.push(Box::new(Connection::new(key, self.serials, self.tag_base)));
-            self.connections.len() - 1
-        });
+        let client = self.client.unwrap_or_else(|| self.begin(ctx));
+        let index = self.connection_of(&key);
         let step = self.connections[index].add(client, header, request, ctx);
         self.after(index, step, ctx);
+    }
+
+    /// A restarted process is another client: its calls are not repeats of earlier ones.
+    #[cold]
+    fn begin(&mut self, ctx: &Ctx<'_>) -> ClientId {
+        *self.client.insert(ClientId(ctx.dice(CLIENT_ID, u64::from(ctx.starts())).first()))
+    }
+
+    #[inline(always)]
+    fn connection_of(&mut self, key: &ConnectionKey) -> usize {
+        for (index, connection) in self.connections.iter().enumerate().rev() {
+            if connection.key == *key {
+                return index;
+            }
+        }
+        self.open(*key)
+    }
+
+    #[cold]
+    fn open(&mut self, key: ConnectionKey) -> usize {
+        self.serials += 1;
+        self.connections.push(Box::new(Connection::new(key, self.serials, self.tag_base)));
+        self.connections.len() - 1
     }
 
     /// The caller no longer waits (its thread was interrupted): no completion will come. A call
@@ -181,6 +197,12 @@ impl<P: RpcInterface> IpcClient<P> {
             self.after(index, step, ctx);
         }
         true
+    }
+
+    /// Whether a call has ended.
+    #[inline(always)]
+    pub fn has_completed(&self) -> bool {
+        !self.completions.is_empty()
     }
 
     /// The next call that ended, in the order in which they did.

@@ -39,6 +39,16 @@ pub struct Incoming<P: RpcInterface> {
     pub request: P::Request,
 }
 
+impl<P: RpcInterface> Incoming<P> {
+    /// `None`: a ping.
+    #[inline(always)]
+    fn of((conn, from): (Conn, ProcessId), message: Rpc<P>) -> Option<Incoming<P>> {
+        let Rpc::Request { client, attempt, state_id, request } = message else { return None };
+        let reply_to = ReplyTo { conn, call: attempt.call };
+        Some(Incoming { reply_to, from, client, attempt, state_id, request })
+    }
+}
+
 /// `ipc.server.listen.queue.size`: how many connections wait in the kernel for a stopped daemon.
 pub fn listen_backlog(config: &Config) -> u32 {
     u32::try_from(config.get(keys::IPC_SERVER_LISTEN_QUEUE_SIZE)).unwrap_or(u32::MAX)
@@ -105,16 +115,13 @@ impl<P: RpcInterface> IpcServer<P> {
             }
             ConnEvent::Message(slot) => {
                 let Some(from) = self.connections.get(&conn).copied() else { return false };
-                if let Rpc::Request { client, attempt, state_id, request } = ctx.take::<P>(slot) {
-                    let is_too_long = |max| max < u64::from(P::request_bytes(&request));
-                    if self.data_length_max.is_some_and(is_too_long) {
+                match Incoming::of((conn, from), ctx.take::<P>(slot)) {
+                    Some(call) if self.is_too_long(&call.request) => {
                         self.connections.remove(&conn);
                         ctx.abort(conn); // the rest of it is unread
-                        return true;
                     }
-                    let reply_to = ReplyTo { conn, call: attempt.call };
-                    let incoming = Incoming { reply_to, from, client, attempt, state_id, request };
-                    self.enqueue(incoming, ctx);
+                    Some(call) => self.enqueue(call, ctx),
+                    None => {}
                 }
                 true
             }
@@ -124,6 +131,30 @@ impl<P: RpcInterface> IpcServer<P> {
             }
             ConnEvent::Connected | ConnEvent::Refused => false,
         }
+    }
+
+    /// Spares a call the queue, for an owner who has nothing else to do in this step: a handler has
+    /// taken it. `None`: nothing was done, and the input goes its usual way.
+    #[inline(always)]
+    pub fn take_at_once(
+        &mut self,
+        conn: Conn,
+        event: ConnEvent,
+        ctx: &mut Ctx<'_>,
+    ) -> Option<Incoming<P>> {
+        let ConnEvent::Message(slot) = event else { return None };
+        let from = *ctx.is::<P>(slot).then(|| self.connections.get(&conn))??;
+        let Rpc::Request { request, .. } = ctx.peek::<P>(slot) else { return None };
+        if self.is_too_long(request) || !ctx.acquire_at_once(self.handlers) {
+            return None;
+        }
+        self.queue.skip();
+        Incoming::of((conn, from), ctx.take::<P>(slot))
+    }
+
+    #[inline(always)]
+    fn is_too_long(&self, request: &P::Request) -> bool {
+        self.data_length_max.is_some_and(|max| max < u64::from(P::request_bytes(request)))
     }
 
     /// A call waits for a handler; again, if one has put it off.

@@ -25,12 +25,18 @@ impl<T> Waiting<T> {
     /// Its number.
     #[inline(always)]
     pub fn push(&mut self, thing: T) -> u64 {
+        self.skip();
+        self.newest.get_or_insert(thing);
+        self.number_last
+    }
+
+    /// Numbers a thing that need not wait.
+    #[inline(always)]
+    pub fn skip(&mut self) {
         if self.newest.is_some() {
             self.make_room();
         }
-        self.newest.get_or_insert(thing);
         self.number_last += 1;
-        self.number_last
     }
 
     #[cold]
@@ -66,5 +72,8 @@ mod tests {
             (None, Some("d"), Some("c"))
         );
         assert!(waiting.newest.is_none() && waiting.older.is_empty());
+        assert_eq!(waiting.push("e"), 5);
+        waiting.skip();
+        assert_eq!((waiting.take(6), waiting.take(5), waiting.push("g")), (None, Some("e"), 7));
     }
 }

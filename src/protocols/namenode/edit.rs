@@ -27,6 +27,8 @@ pub struct Edit {
     pub op: EditOp,
     /// The call that caused it, if that call may be executed at most once.
     pub call: Option<CallKey>,
+    /// Of the three, which never change.
+    content: u64,
 }
 
 /// Operation code, transaction id, length and checksum.
@@ -38,6 +40,22 @@ const CHANGE_BYTES: u32 = 160;
 const CALL_BYTES: u32 = 20;
 
 impl Edit {
+    /// The transaction at this place.
+    #[inline]
+    pub fn new(txid: u64, op: EditOp, call: Option<CallKey>) -> Edit {
+        let mut words = Mixer(txid);
+        match op {
+            EditOp::StartLogSegment => words.add(1),
+            EditOp::EndLogSegment => words.add(2),
+            EditOp::Change(change) => words.change(change),
+        }
+        if let Some(call) = call {
+            words.add(call.client);
+            words.add(call.call);
+        }
+        Edit { txid, op, call, content: words.0 }
+    }
+
     /// Serialized size in bytes.
     pub const fn bytes(&self) -> u32 {
         let op = match self.op {
@@ -48,18 +66,8 @@ impl Edit {
     }
 
     /// What it says, hashed: equal for equal edits, on every copy.
-    pub fn content(&self) -> u64 {
-        let mut words = Mixer(self.txid);
-        match self.op {
-            EditOp::StartLogSegment => words.add(1),
-            EditOp::EndLogSegment => words.add(2),
-            EditOp::Change(change) => words.change(change),
-        }
-        if let Some(call) = self.call {
-            words.add(call.client);
-            words.add(call.call);
-        }
-        words.0
+    pub const fn content(&self) -> u64 {
+        self.content
     }
 }
 
@@ -109,13 +117,12 @@ mod tests {
     #[test]
     fn an_edit_is_known_by_its_place_what_it_says_and_who_asked() {
         let change = Change::Close { parent: InodeId(1), name: Name(2), last: None };
-        let edit = Edit { txid: 5, op: EditOp::Change(change), call: None };
-        let twin = Edit { txid: 5, ..edit };
-        assert_eq!(edit.content(), twin.content());
+        let edit = Edit::new(5, EditOp::Change(change), None);
+        assert_eq!(edit.content(), Edit::new(5, edit.op, None).content());
         for other in [
-            Edit { txid: 6, ..edit },
-            Edit { op: EditOp::EndLogSegment, ..edit },
-            Edit { call: Some(CallKey { client: 1, call: 1 }), ..edit },
+            Edit::new(6, edit.op, None),
+            Edit::new(5, EditOp::EndLogSegment, None),
+            Edit::new(5, edit.op, Some(CallKey { client: 1, call: 1 })),
         ] {
             assert_ne!(edit.content(), other.content());
         }

@@ -6,8 +6,10 @@
 
 use std::sync::Arc;
 
-/// Entries of one chunk; a full one is split in half.
+/// Entries of one chunk; a full one is split behind the new entry.
 const CHUNK_ENTRIES_MAX: usize = 256;
+/// So many at the beginning of a chunk are looked at before the others.
+const FEW: usize = 8;
 
 /// Its first key, so that a search looks into one chunk only, and its entries.
 type Chunk<K, V> = (K, Arc<Vec<(K, V)>>);
@@ -42,6 +44,9 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
         if self.chunks.last().is_some_and(|(first, _)| *first <= key) {
             return self.chunks.len() - 1; // most keys count up, and the newest are asked for
         }
+        if self.chunks.get(1).is_some_and(|(first, _)| key < *first) {
+            return 0; // each path begins with one of the root's children, which come first
+        }
         self.chunks.partition_point(|(first, _)| *first <= key).saturating_sub(1)
     }
 
@@ -49,7 +54,8 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
         if chunk.last().is_some_and(|last| last.0 < key) {
             return Err(chunk.len());
         }
-        chunk.binary_search_by(|entry| entry.0.cmp(&key))
+        let few = chunk.get(..FEW).filter(|few| key <= few[FEW - 1].0);
+        few.unwrap_or(chunk).binary_search_by(|entry| entry.0.cmp(&key))
     }
 
     /// The value under `key`.
@@ -86,8 +92,8 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
         *first = entries[0].0;
         self.len += 1;
         if CHUNK_ENTRIES_MAX < entries.len() {
-            // A log-like key lands at the very end: leave the full chunk behind.
-            let keep = if place + 1 == entries.len() { place } else { entries.len() / 2 };
+            // Keys count up, in each directory by itself: the next one will land at a chunk's end.
+            let keep = (place + 1).min(entries.len() - 1);
             let upper = entries.split_off(keep);
             self.chunks.insert(at + 1, (upper[0].0, Arc::new(upper)));
         }

@@ -49,7 +49,7 @@ fn manifest(segments: &[(u64, u64)], committed: u64) -> Reply<u64> {
         in_progress: false,
     };
     let segments = segments.iter().map(finalized).collect();
-    Ok(Answer::Manifest(Manifest { segments, committed: Some(TxId(committed)) }))
+    Ok(Answer::Manifest(Box::new(Manifest { segments, committed: Some(TxId(committed)) })))
 }
 
 /// First and last edit of each stream that a catch-up is offered.

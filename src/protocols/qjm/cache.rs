@@ -37,7 +37,7 @@ impl<E: Clone> Cache<E> {
     }
 
     /// `storeEdits`: a batch that does not follow on the last one starts the cache anew.
-    pub fn store(&mut self, first: TxId, edits: &Arc<[E]>, bytes: u64) {
+    pub fn store(&mut self, first: TxId, edits: Arc<[E]>, bytes: u64) {
         if self.next().is_some_and(|next| next != first) {
             self.batches.clear();
             self.held_bytes = 0;
@@ -47,7 +47,7 @@ impl<E: Clone> Cache<E> {
             self.held_bytes -= oldest.bytes;
         }
         self.held_bytes += bytes;
-        self.batches.push_back(Batch { first, edits: Arc::clone(edits), bytes });
+        self.batches.push_back(Batch { first, edits, bytes });
     }
 
     /// `retrieveEdits`: at most `max` edits from `since` on.
@@ -74,7 +74,7 @@ mod tests {
     fn filled(capacity_bytes: u64, batches: &[(u64, &[u32])]) -> Cache<u32> {
         let mut cache = Cache::new(capacity_bytes);
         for (first, edits) in batches {
-            cache.store(TxId(*first), &Arc::from(*edits), 10 * edits.len() as u64);
+            cache.store(TxId(*first), Arc::from(*edits), 10 * edits.len() as u64);
         }
         cache
     }

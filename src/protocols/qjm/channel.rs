@@ -229,13 +229,13 @@ impl<E> Channel<E> {
     }
 
     /// Takes a task into the queue, or fails it at once if too much waits already.
-    #[inline]
+    #[inline(always)]
     pub fn submit(
         &mut self,
         number: u64,
         task: Task<E>,
         now: Monotonic,
-        tell: &mut impl FnMut(Event<E>),
+        mut tell: impl FnMut(Event<E>),
     ) {
         let bytes = task.bytes();
         if 0 < self.queued_bytes && self.queue_limit_bytes < self.queued_bytes + bytes {
@@ -243,19 +243,19 @@ impl<E> Channel<E> {
         }
         self.queued_bytes += bytes;
         if self.is_idle() && !self.out_of_sync {
-            return self.run(number, task, tell);
+            return self.run(number, task, &mut tell);
         }
         self.queue.push_back((number, task));
-        self.run_next(now, tell);
+        self.run_next(now, &mut tell);
     }
 
     /// The request under way is over.
-    #[inline]
+    #[inline(always)]
     pub fn ended(
         &mut self,
         result: Result<Answer<E>, Failure>,
         now: Monotonic,
-        tell: &mut impl FnMut(Event<E>),
+        mut tell: impl FnMut(Event<E>),
     ) {
         let running = self.running.take().expect("a request that ends was under way");
         let (number, result) = match running {
@@ -277,7 +277,7 @@ impl<E> Channel<E> {
         };
         tell(Event::Ended { number, result });
         if !self.queue.is_empty() {
-            self.run_next(now, tell);
+            self.run_next(now, &mut tell);
         }
     }
 
@@ -302,7 +302,7 @@ impl<E> Channel<E> {
         self.heartbeat_ended.is_none_or(|ended| HEARTBEAT_INTERVAL < now.since(ended))
     }
 
-    #[inline]
+    #[inline(always)]
     fn run(&mut self, number: u64, task: Task<E>, tell: &mut impl FnMut(Event<E>)) {
         self.running = Some(match &task {
             Task::SendEdits { bytes, .. } => Running::Edits { number, bytes: *bytes },

@@ -16,14 +16,14 @@ use super::cache::Cache;
 use super::segments::{LogFile, Segments};
 use super::{Answer, Call, Epoch, Manifest, Refusal, RequestInfo, TxId};
 use crate::collections::{OrdMap, OrdSet};
-use crate::protocols::Outbox;
+use crate::protocols::Sink;
 
 /// What the call that holds the journal does once the disk has answered.
 #[derive(Clone, Debug)]
 pub(super) enum Waiting<E> {
     Fencing {
         epoch: Epoch,
-        call: Call<E>,
+        call: Box<Call<E>>,
     },
     NewEpoch {
         epoch: Epoch,
@@ -87,7 +87,7 @@ impl<E: Clone> Journal<E> {
     pub fn recovered(
         settings: JournalSettings,
         stored: Stored,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) -> Journal<E> {
         let Stored { namespace, is_copied, promised, writer, committed, .. } = stored;
         let mut segments = Segments::found(stored.segments);
@@ -120,18 +120,18 @@ impl<E: Clone> Journal<E> {
     }
 
     /// One call's next step.
-    pub fn step(&mut self, input: Input<E>, out: &mut Outbox<Ask<E>>) {
-        match (input, self.waiting.take()) {
-            (Input::Called(call), None) => self.on_called(call, out),
-            (Input::Stored { ok: true }, Some(waiting)) => self.on_stored(waiting, out),
-            (Input::Stored { ok: false }, Some(Waiting::Creating { .. })) => out.ask(Ask::Exit),
-            (Input::Stored { ok: false }, Some(_)) => refuse(Refusal::DiskFailed, out),
-            (Input::Downloaded { edits }, Some(Waiting::Downloading { accepted })) => {
+    #[inline(always)]
+    pub fn step(&mut self, input: Input<E>, out: &mut impl Sink<Ask<E>>) {
+        let is_free = self.waiting.is_none();
+        match input {
+            Input::Called(call) if is_free => self.on_called(call, out),
+            Input::Stored { ok } if !is_free => self.on_disk(ok, out),
+            Input::Downloaded { edits }
+                if let Some(Waiting::Downloading { accepted }) = self.waiting.take() =>
+            {
                 self.on_downloaded(accepted, edits, out);
             }
-            (Input::Called(_), Some(_))
-            | (Input::Stored { .. }, None)
-            | (Input::Downloaded { .. }, None | Some(_)) => {
+            Input::Called(_) | Input::Stored { .. } | Input::Downloaded { .. } => {
                 unreachable!("the monitor lets one call in, until its answer")
             }
         }
@@ -143,7 +143,7 @@ impl<E: Clone> Journal<E> {
     }
 
     #[inline(always)]
-    fn on_called(&mut self, call: Call<E>, out: &mut Outbox<Ask<E>>) {
+    fn on_called(&mut self, call: Call<E>, out: &mut impl Sink<Ask<E>>) {
         let unformatted_ok = match &call {
             Call::Heartbeat { .. }
             | Call::IsFormatted
@@ -170,7 +170,7 @@ impl<E: Clone> Journal<E> {
             }
             Fence::Keep => self.on_fenced(&info, call, out),
             Fence::Adopt => {
-                self.waiting = Some(Waiting::Fencing { epoch: info.epoch, call });
+                self.waiting = Some(Waiting::Fencing { epoch: info.epoch, call: Box::new(call) });
                 out.ask(Ask::Promise(info.epoch));
             }
         }
@@ -178,7 +178,7 @@ impl<E: Clone> Journal<E> {
 
     /// The rest of `checkRequest`: what it admits is consumed even if a later guard refuses.
     #[inline(always)]
-    fn on_fenced(&mut self, info: &RequestInfo, call: Call<E>, out: &mut Outbox<Ask<E>>) {
+    fn on_fenced(&mut self, info: &RequestInfo, call: Call<E>, out: &mut impl Sink<Ask<E>>) {
         if let Some(last) = self.serial.filter(|last| info.serial <= *last) {
             return refuse(Refusal::SerialNotNewer { last }, out);
         }
@@ -193,7 +193,8 @@ impl<E: Clone> Journal<E> {
         self.dispatch(call, out);
     }
 
-    fn dispatch(&mut self, call: Call<E>, out: &mut Outbox<Ask<E>>) {
+    #[inline(never)]
+    fn dispatch(&mut self, call: Call<E>, out: &mut impl Sink<Ask<E>>) {
         match call {
             Call::JournalState => answer(Answer::State { promised: self.promised }, out),
             Call::NewEpoch { namespace, epoch } => self.on_new_epoch(namespace, epoch, out),
@@ -213,7 +214,7 @@ impl<E: Clone> Journal<E> {
             Call::Format { namespace } => self.on_format(namespace, out),
             Call::EditLogManifest { since, in_progress_ok } => {
                 let found = self.manifest(since, in_progress_ok, out);
-                out.ask(Ask::Answer(found.map(Answer::Manifest)));
+                out.ask(Ask::Answer(found.map(Box::new).map(Answer::Manifest)));
             }
             Call::JournaledEdits { since, max } => {
                 let found = self.journaled_edits(since, max);
@@ -222,12 +223,29 @@ impl<E: Clone> Journal<E> {
         }
     }
 
-    fn on_stored(&mut self, waiting: Waiting<E>, out: &mut Outbox<Ask<E>>) {
+    #[inline(always)]
+    fn on_disk(&mut self, ok: bool, out: &mut impl Sink<Ask<E>>) {
+        match (ok, self.waiting.take().expect("a call waits")) {
+            (true, Waiting::Syncing { last, batch }) => self.on_synced(last, batch, out),
+            (true, waiting) => self.on_stored(waiting, out),
+            (false, Waiting::Creating { .. }) => out.ask(Ask::Exit),
+            (false, _) => refuse(Refusal::DiskFailed, out),
+        }
+    }
+
+    #[inline(always)]
+    fn on_synced(&mut self, last: TxId, batch: Option<Batch<E>>, out: &mut impl Sink<Ask<E>>) {
+        self.remember(batch);
+        self.written(last, out);
+    }
+
+    #[cold]
+    fn on_stored(&mut self, waiting: Waiting<E>, out: &mut impl Sink<Ask<E>>) {
         match waiting {
             Waiting::Fencing { epoch, call } => {
                 self.promise(epoch, out);
                 let info = *call.info().expect("only requests with an epoch are fenced");
-                self.on_fenced(&info, call, out);
+                self.on_fenced(&info, *call, out);
             }
             Waiting::NewEpoch { epoch } => {
                 self.promise(epoch, out);
@@ -242,10 +260,7 @@ impl<E: Clone> Journal<E> {
                 self.open = Some(Open { start: txid, next: txid });
                 answer(Answer::Done, out);
             }
-            Waiting::Syncing { last, batch } => {
-                self.remember(batch.as_ref());
-                self.written(last, out);
-            }
+            Waiting::Syncing { last, batch } => self.on_synced(last, batch, out),
             Waiting::Finalizing { start, end } => {
                 self.lagging = None;
                 self.on_finalize(start, end, out);
@@ -266,7 +281,7 @@ impl<E: Clone> Journal<E> {
         }
     }
 
-    fn promise(&mut self, epoch: Epoch, out: &mut Outbox<Ask<E>>) {
+    fn promise(&mut self, epoch: Epoch, out: &mut impl Sink<Ask<E>>) {
         out.invariant("model/qjm-promise-never-retreats", self.promised <= epoch);
         self.promised = epoch;
         self.serial = None; // a new writer counts from 0 again
@@ -274,7 +289,7 @@ impl<E: Clone> Journal<E> {
 
     /// `startLogSegment`.
     #[cold]
-    fn on_start(&mut self, info: &RequestInfo, txid: TxId, out: &mut Outbox<Ask<E>>) {
+    fn on_start(&mut self, info: &RequestInfo, txid: TxId, out: &mut impl Sink<Ask<E>>) {
         self.open = None; // an open segment is given up
         match self.admit_start(txid) {
             Err(refusal) => return refuse(refusal, out),
@@ -300,7 +315,7 @@ impl<E: Clone> Journal<E> {
         }
     }
 
-    fn create(&mut self, txid: TxId, out: &mut Outbox<Ask<E>>) {
+    fn create(&mut self, txid: TxId, out: &mut impl Sink<Ask<E>>) {
         if self.settings.rules.start_forgets_decision {
             self.forget_accepted(txid, out);
         }
@@ -309,14 +324,14 @@ impl<E: Clone> Journal<E> {
         out.ask(Ask::Create(txid));
     }
 
-    pub(super) fn forget_accepted(&mut self, start: TxId, out: &mut Outbox<Ask<E>>) {
+    pub(super) fn forget_accepted(&mut self, start: TxId, out: &mut impl Sink<Ask<E>>) {
         if self.accepted.remove(&start).is_some() {
             out.ask(Ask::ForgetAccepted(start));
         }
     }
 
     /// `journal`: append a batch to the open segment.
-    fn on_batch(&mut self, info: &RequestInfo, batch: Batch<E>, out: &mut Outbox<Ask<E>>) {
+    fn on_batch(&mut self, info: &RequestInfo, batch: Batch<E>, out: &mut impl Sink<Ask<E>>) {
         let segment = match self.admit_batch(info, &batch) {
             Ok(None) => return answer(Answer::Done, out),
             Ok(Some(segment)) => segment,
@@ -334,10 +349,10 @@ impl<E: Clone> Journal<E> {
         let last = first.last_of(count).expect("the batch is not empty");
         let needs_sync = (self.settings.rules.needs_sync)(last, self.committed);
         let waits = needs_sync && self.settings.rules.serves_durable_only;
-        self.remember(Some(&batch).filter(|_| !waits));
+        let mut kept = self.cache.is_some().then(|| batch.clone());
+        self.remember(kept.take_if(|_| !waits));
         self.segments.grow(segment, count);
-        let kept = waits.then(|| batch.clone());
-        out.ask(Ask::Append { segment, first, edits: batch.edits });
+        out.ask(Ask::Append { writer: info.epoch, segment, first, edits: batch.edits });
 
         self.lagging = (!needs_sync).then_some(segment);
         if needs_sync {
@@ -349,9 +364,10 @@ impl<E: Clone> Journal<E> {
     }
 
     /// From now on standbys read it.
-    fn remember(&mut self, batch: Option<&Batch<E>>) {
+    #[inline(always)]
+    fn remember(&mut self, batch: Option<Batch<E>>) {
         if let (Some(cache), Some(batch)) = (&mut self.cache, batch) {
-            cache.store(batch.place.first, &batch.edits, batch.bytes);
+            cache.store(batch.place.first, batch.edits, batch.bytes);
         }
     }
 
@@ -370,7 +386,7 @@ impl<E: Clone> Journal<E> {
     }
 
     #[inline(always)]
-    fn written(&mut self, last: TxId, out: &mut Outbox<Ask<E>>) {
+    fn written(&mut self, last: TxId, out: &mut impl Sink<Ask<E>>) {
         let open = self.open.as_mut().expect("a batch is written to an open segment");
         assert!(open.next <= last, "edits are written in order");
         open.next = last.plus(1);
@@ -380,7 +396,7 @@ impl<E: Clone> Journal<E> {
 
     /// `finalizeLogSegment`.
     #[cold]
-    fn on_finalize(&mut self, start: TxId, end: TxId, out: &mut Outbox<Ask<E>>) {
+    fn on_finalize(&mut self, start: TxId, end: TxId, out: &mut impl Sink<Ask<E>>) {
         let is_in_progress = matches!(self.segments.at(start), Ok(Some(file)) if file.in_progress);
         if self.settings.rules.finalize_syncs && self.lagging == Some(start) && is_in_progress {
             self.waiting = Some(Waiting::Finalizing { start, end });
@@ -423,7 +439,7 @@ impl<E: Clone> Journal<E> {
     /// `purgeLogsOlderThan`. What an earlier life or a lost writer left open is stale: it is moved
     /// aside, acknowledged edits and all.
     #[cold]
-    fn on_purge(&mut self, min: TxId, out: &mut Outbox<Ask<E>>) {
+    fn on_purge(&mut self, min: TxId, out: &mut impl Sink<Ask<E>>) {
         let files: Vec<LogFile> = self.segments.iter().collect();
         for file in files {
             let is_old = match file.in_progress {
@@ -458,7 +474,7 @@ impl<E: Clone> Journal<E> {
 
     /// `format`: not over a journal that holds another namespace.
     #[cold]
-    fn on_format(&mut self, namespace: u64, out: &mut Outbox<Ask<E>>) {
+    fn on_format(&mut self, namespace: u64, out: &mut impl Sink<Ask<E>>) {
         if self.namespace.is_some_and(|held| held != namespace) {
             return refuse(Refusal::AlreadyFormatted, out);
         }
@@ -472,7 +488,7 @@ impl<E: Clone> Journal<E> {
         &self,
         since: TxId,
         in_progress_ok: bool,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) -> Result<Manifest, Refusal> {
         for file in self.segments.iter().filter(|file| in_progress_ok && file.in_progress) {
             out.ask(Ask::Scan { edits: file.edits });
@@ -557,11 +573,11 @@ pub(super) struct Batch<E> {
 }
 
 #[inline(always)]
-pub(super) fn answer<E>(answer: Answer<E>, out: &mut Outbox<Ask<E>>) {
+pub(super) fn answer<E>(answer: Answer<E>, out: &mut impl Sink<Ask<E>>) {
     out.ask(Ask::Answer(Ok(answer)));
 }
 
 #[cold]
-pub(super) fn refuse<E>(refusal: Refusal, out: &mut Outbox<Ask<E>>) {
+pub(super) fn refuse<E>(refusal: Refusal, out: &mut impl Sink<Ask<E>>) {
     out.ask(Ask::Answer(Err(refusal)));
 }

@@ -8,11 +8,16 @@ use super::journal::{Accepted, Ask, Journal, Waiting, answer, refuse};
 use super::segments::LogFile;
 use super::{Answer, Epoch, Prepared, Refusal, SegmentState, TxId};
 use crate::engine::id::ProcessId;
-use crate::protocols::Outbox;
+use crate::protocols::Sink;
 
 impl<E: Clone> Journal<E> {
     /// `newEpoch`.
-    pub(super) fn on_new_epoch(&mut self, namespace: u64, epoch: Epoch, out: &mut Outbox<Ask<E>>) {
+    pub(super) fn on_new_epoch(
+        &mut self,
+        namespace: u64,
+        epoch: Epoch,
+        out: &mut impl Sink<Ask<E>>,
+    ) {
         if !self.settings.rules.empty_abstains {
             self.namespace.get_or_insert(namespace);
         }
@@ -27,7 +32,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// The promise is on disk: close what the old writer had open and say where it wrote last.
-    pub(super) fn after_new_epoch(&mut self, out: &mut Outbox<Ask<E>>) {
+    pub(super) fn after_new_epoch(&mut self, out: &mut impl Sink<Ask<E>>) {
         self.open = None;
         match self.scan_for_latest(out) {
             Ok(latest) => {
@@ -40,7 +45,7 @@ impl<E: Clone> Journal<E> {
     /// `scanStorageForLatestEdits`: the last file that holds an edit; empty ones are moved aside.
     pub(super) fn scan_for_latest(
         &mut self,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) -> Result<Option<LogFile>, Refusal> {
         while let Some(latest) = self.segments.latest() {
             out.ask(Ask::Scan { edits: latest.edits });
@@ -55,7 +60,7 @@ impl<E: Clone> Journal<E> {
         Ok(None)
     }
 
-    pub(super) fn move_aside(&mut self, start: TxId, out: &mut Outbox<Ask<E>>) {
+    pub(super) fn move_aside(&mut self, start: TxId, out: &mut impl Sink<Ask<E>>) {
         self.segments.drop_in_progress(start);
         out.ask(Ask::MoveAside(start));
     }
@@ -64,7 +69,7 @@ impl<E: Clone> Journal<E> {
     fn segment_info(
         &mut self,
         start: TxId,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) -> Result<Option<SegmentState>, Refusal> {
         let Some(file) = self.segments.at(start)? else { return Ok(None) };
         if file.in_progress {
@@ -77,7 +82,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// `prepareRecovery`.
-    pub(super) fn on_prepare(&mut self, segment: TxId, out: &mut Outbox<Ask<E>>) {
+    pub(super) fn on_prepare(&mut self, segment: TxId, out: &mut impl Sink<Ask<E>>) {
         self.open = None;
         let accepted = self.accepted.get(&segment).copied();
         self.complete_half_done_accept(segment, accepted, out);
@@ -94,7 +99,7 @@ impl<E: Clone> Journal<E> {
             last_writer: self.writer,
             committed: self.committed,
         };
-        answer(Answer::Prepared(prepared), out);
+        answer(Answer::Prepared(Box::new(prepared)), out);
     }
 
     /// The node died between decision and rename: the decision stands, so rename now.
@@ -102,7 +107,7 @@ impl<E: Clone> Journal<E> {
         &mut self,
         start: TxId,
         accepted: Option<Accepted>,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         let Some(Accepted { epoch, .. }) = accepted else { return };
         // The syncer may have fetched the whole meanwhile; upstream puts the half beside it.
@@ -120,7 +125,7 @@ impl<E: Clone> Journal<E> {
         &mut self,
         accepted: Accepted,
         from: ProcessId,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         if self.settings.rules.accept_closes_segment {
             self.open = None;
@@ -176,7 +181,7 @@ impl<E: Clone> Journal<E> {
         &mut self,
         accepted: Accepted,
         edits: Option<u64>,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         let Some(edits) = edits else { return refuse(Refusal::DownloadFailed, out) };
         self.downloads.insert((accepted.segment.start, accepted.epoch), edits);
@@ -184,7 +189,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// `persistPaxosData`.
-    fn decide(&mut self, accepted: Accepted, downloaded: Option<u64>, out: &mut Outbox<Ask<E>>) {
+    fn decide(&mut self, accepted: Accepted, downloaded: Option<u64>, out: &mut impl Sink<Ask<E>>) {
         let has_directory = !self.is_copied || self.settings.rules.makes_paxos_directory;
         if !has_directory {
             return refuse(Refusal::DiskFailed, out);
@@ -198,7 +203,7 @@ impl<E: Clone> Journal<E> {
         &mut self,
         accepted: Accepted,
         downloaded: Option<u64>,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         let Accepted { epoch, segment } = accepted;
         let start = segment.start;

@@ -146,7 +146,7 @@ impl Stage {
     fn prepare(&mut self, epoch: u64, segment: u64) -> Prepared {
         let info = self.info(epoch);
         match self.call(Call::PrepareRecovery { info, segment: TxId(segment) }) {
-            Ok(Answer::Prepared(prepared)) => prepared,
+            Ok(Answer::Prepared(prepared)) => *prepared,
             other => panic!("{other:?}"),
         }
     }
@@ -159,7 +159,7 @@ impl Stage {
 
     fn manifest(&mut self, since: u64, in_progress_ok: bool) -> Manifest {
         match self.call(Call::EditLogManifest { since: TxId(since), in_progress_ok }) {
-            Ok(Answer::Manifest(manifest)) => manifest,
+            Ok(Answer::Manifest(manifest)) => *manifest,
             other => panic!("{other:?}"),
         }
     }

@@ -204,6 +204,8 @@ pub enum Ask<E> {
     },
     /// Write a batch to the file in progress.
     Append {
+        /// Whose it is.
+        writer: Epoch,
         /// The open segment.
         segment: TxId,
         /// Place of the first edit.

@@ -202,7 +202,7 @@ pub enum Call<E> {
     },
 }
 
-/// A journal's positive answer.
+/// A journal's positive answer. The rare ones lie apart: each write copies three, several times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer<E> {
     /// To `JournalState`.
@@ -216,11 +216,11 @@ pub enum Answer<E> {
         last_segment: Option<TxId>,
     },
     /// To `PrepareRecovery`.
-    Prepared(Prepared),
+    Prepared(Box<Prepared>),
     /// To `IsFormatted`.
     Formatted(bool),
     /// To `EditLogManifest`.
-    Manifest(Manifest),
+    Manifest(Box<Manifest>),
     /// To `JournaledEdits`.
     Edits {
         /// From the edit asked for on, in order; may be none.

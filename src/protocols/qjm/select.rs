@@ -256,7 +256,7 @@ fn manifests<E>(
     quorum: &QuorumCall<Answer<E>, Failure>,
 ) -> impl Iterator<Item = (LoggerId, &Manifest)> {
     quorum.successes().filter_map(|(logger, answer)| match answer {
-        Answer::Manifest(manifest) => Some((logger, manifest)),
+        Answer::Manifest(manifest) => Some((logger, &**manifest)),
         Answer::State { .. }
         | Answer::Epoch { .. }
         | Answer::Prepared(_)
@@ -447,7 +447,8 @@ mod tests {
     fn an_empty_open_segment_is_a_stream_of_the_quorum() {
         let from = TxId(5);
         let open = SegmentState { start: from, end: TxId(4), in_progress: true };
-        let manifest = |segments| Answer::Manifest(Manifest { segments, committed: Some(TxId(4)) });
+        let manifest =
+            |segments| Answer::Manifest(Box::new(Manifest { segments, committed: Some(TxId(4)) }));
         let wanted = Wanted { from, in_progress_ok: true, only_durable: false, over_rpc: false };
         let heard = answers(wanted, &[(0, manifest(vec![])), (2, manifest(vec![open]))]);
         let Some(Selection::Streams(streams)) = done(&heard) else { panic!("{heard:?}") };
@@ -475,7 +476,10 @@ mod tests {
                 in_progress: *in_progress,
             };
             let committed = Some(TxId(committed));
-            Answer::Manifest(Manifest { segments: rows.iter().map(state).collect(), committed })
+            Answer::Manifest(Box::new(Manifest {
+                segments: rows.iter().map(state).collect(),
+                committed,
+            }))
         };
         // HDFS-3725: journal 0 lacks 4-6; journal 1 never heard that 4 was finalized.
         let zero = manifest(&[(1, 3, false), (7, 9, true)], 8);

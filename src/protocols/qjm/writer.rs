@@ -14,7 +14,7 @@ use super::recovery::{self, Assertion, Choice, Rank};
 use super::{Answer, Call, Epoch, LoggerId, Prepared, SegmentState, TxId};
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::protocols::Outbox;
+use crate::protocols::Sink;
 
 /// The decisions that a planted bug replaces.
 #[derive(Clone, Copy, Debug)]
@@ -135,8 +135,8 @@ pub enum Step {
     StateAsked,
     /// newEpoch goes out.
     NewEpochSent,
-    /// A quorum promised.
-    EpochEstablished,
+    /// A quorum promised this epoch.
+    EpochEstablished(Epoch),
     /// prepareRecovery goes out.
     PrepareSent,
     /// acceptRecovery goes out.
@@ -296,7 +296,7 @@ impl<E: Clone> Writer<E> {
 
     /// One step. `now` is the process's own clock.
     #[inline(always)]
-    pub fn step(&mut self, input: Input<E>, now: Monotonic, out: &mut Outbox<Ask<E>>) {
+    pub fn step(&mut self, input: Input<E>, now: Monotonic, out: &mut impl Sink<Ask<E>>) {
         match input {
             Input::Recover => {
                 assert!(self.epoch == Epoch::NONE, "an instance gets one epoch for life");
@@ -333,9 +333,12 @@ impl<E: Clone> Writer<E> {
             }
             Input::RpcEnded { logger, result } => {
                 let mut answered = false;
-                let mut tell =
-                    |event| answered |= Writer::take(&mut self.doing, logger, event, out);
-                self.channels[logger.index()].ended(result, now, &mut tell);
+                self.channels[logger.index()].ended(
+                    result,
+                    now,
+                    #[inline(always)]
+                    |event| answered |= Writer::take(&mut self.doing, logger, event, out),
+                );
                 if answered {
                     self.look(now, out);
                 }
@@ -349,7 +352,7 @@ impl<E: Clone> Writer<E> {
         stage: Stage,
         task: impl Fn(LoggerId) -> Task<E>,
         now: Monotonic,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         assert!(self.doing.is_none(), "one operation at a time");
         self.number_last += 1;
@@ -391,23 +394,28 @@ impl<E: Clone> Writer<E> {
         number: u64,
         task: impl Fn(LoggerId) -> Task<E>,
         now: Monotonic,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         for logger in self.loggers() {
             self.submit(logger, (number, task(logger)), now, out);
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn submit(
         &mut self,
         logger: LoggerId,
         (number, task): (u64, Task<E>),
         now: Monotonic,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
-        let mut tell = |event| _ = Writer::take(&mut self.doing, logger, event, out);
-        self.channels[logger.index()].submit(number, task, now, &mut tell);
+        self.channels[logger.index()].submit(
+            number,
+            task,
+            now,
+            #[inline(always)]
+            |event| _ = Writer::take(&mut self.doing, logger, event, out),
+        );
     }
 
     fn loggers(&self) -> impl Iterator<Item = LoggerId> + use<E> {
@@ -420,7 +428,7 @@ impl<E: Clone> Writer<E> {
         doing: &mut Option<Doing<E>>,
         logger: LoggerId,
         event: Event<E>,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) -> bool {
         match event {
             Event::Send(call) => out.ask(Ask::Call { logger, call }),
@@ -435,7 +443,7 @@ impl<E: Clone> Writer<E> {
     }
 
     #[inline(always)]
-    fn look(&mut self, now: Monotonic, out: &mut Outbox<Ask<E>>) {
+    fn look(&mut self, now: Monotonic, out: &mut impl Sink<Ask<E>>) {
         let Some(doing) = &mut self.doing else { return };
         let verdict = doing.quorum.look(now);
         if let Verdict::Wait(span) = verdict {
@@ -460,7 +468,7 @@ impl<E: Clone> Writer<E> {
         stage: Stage,
         quorum: &QuorumCall<Answer<E>, Failure>,
         now: Monotonic,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         match stage {
             Stage::JournalStates => self.propose_epoch(quorum, now, out),
@@ -498,7 +506,7 @@ impl<E: Clone> Writer<E> {
         &mut self,
         quorum: &QuorumCall<Answer<E>, Failure>,
         now: Monotonic,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         let promised = quorum.successes().filter_map(|(_, answer)| match answer {
             Answer::State { promised } => Some(*promised),
@@ -522,13 +530,13 @@ impl<E: Clone> Writer<E> {
         epoch: Epoch,
         quorum: &QuorumCall<Answer<E>, Failure>,
         now: Monotonic,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         self.epoch = epoch;
         for channel in &mut self.channels {
             channel.set_epoch(epoch);
         }
-        out.ask(Ask::Step(Step::EpochEstablished));
+        out.ask(Ask::Step(Step::EpochEstablished(epoch)));
         let latest = quorum.successes().filter_map(|(_, answer)| match answer {
             Answer::Epoch { last_segment } => *last_segment,
             Answer::State { .. }
@@ -551,10 +559,10 @@ impl<E: Clone> Writer<E> {
         asked: TxId,
         quorum: &QuorumCall<Answer<E>, Failure>,
         now: Monotonic,
-        out: &mut Outbox<Ask<E>>,
+        out: &mut impl Sink<Ask<E>>,
     ) {
         let prepared = quorum.successes().filter_map(|(logger, answer)| match answer {
-            Answer::Prepared(prepared) => Some((logger, *prepared)),
+            Answer::Prepared(prepared) => Some((logger, **prepared)),
             Answer::State { .. }
             | Answer::Epoch { .. }
             | Answer::Formatted(_)
@@ -578,13 +586,13 @@ impl<E: Clone> Writer<E> {
         self.begin(Stage::Accept { choice }, task, now, out);
     }
 
-    fn recovered(&mut self, segment: Option<SegmentState>, out: &mut Outbox<Ask<E>>) {
+    fn recovered(&mut self, segment: Option<SegmentState>, out: &mut impl Sink<Ask<E>>) {
         self.is_active_writer = true;
         out.ask(Ask::Step(Step::Recovered));
         out.ask(Ask::Done(Outcome::Recovered { epoch: self.epoch, segment }));
     }
 }
 
-fn fail<E>(failure: QuorumFailure, out: &mut Outbox<Ask<E>>) {
+fn fail<E>(failure: QuorumFailure, out: &mut impl Sink<Ask<E>>) {
     out.ask(Ask::Done(Outcome::Failed(failure)));
 }

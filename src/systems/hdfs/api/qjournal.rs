@@ -59,11 +59,11 @@ pub fn edits_bytes(edits: &[Edit]) -> u64 {
 
 impl RpcInterface for QJournal {
     const PROTOCOL: &'static str = "QJournalProtocol";
-    type Request = JournalRequest;
+    type Request = Box<JournalRequest>; // it is moved from queue to queue
     type Response = Reply<Edit>;
     type StateId = ();
 
-    fn method(request: &JournalRequest) -> &'static str {
+    fn method(request: &Self::Request) -> &'static str {
         match (&request.call, request.asker) {
             (Call::JournalState, _) => "getJournalState",
             (Call::NewEpoch { .. }, _) => "newEpoch",
@@ -82,7 +82,7 @@ impl RpcInterface for QJournal {
         }
     }
 
-    fn request_bytes(request: &JournalRequest) -> u32 {
+    fn request_bytes(request: &Self::Request) -> u32 {
         let edits = match &request.call {
             Call::Journal { bytes, .. } => saturated(*bytes),
             Call::JournalState

@@ -57,6 +57,7 @@ impl Record for Accepted {
 pub(super) struct Files(pub(super) JournalId);
 
 impl Files {
+    #[inline(always)]
     fn name(self, kind: &'static str, txid: TxId, suffix: u64) -> FileName {
         let journal = u64::from(self.0.0);
         assert!(journal >> JOURNAL_BITS == 0, "a JournalNode holds at most 1,024 journals");
@@ -64,6 +65,7 @@ impl Files {
         FileName(kind, (journal << PART_BITS | txid.0) << PART_BITS | suffix)
     }
 
+    #[inline(always)]
     fn at(self, kind: &'static str, txid: TxId) -> FileName {
         self.name(kind, txid, 0)
     }
@@ -90,6 +92,7 @@ impl Files {
         self.at(WRITER, TxId(0))
     }
 
+    #[inline(always)]
     pub(super) fn committed(self) -> FileName {
         self.at(COMMITTED, TxId(0))
     }
@@ -98,6 +101,7 @@ impl Files {
         self.at(PAXOS, start)
     }
 
+    #[inline(always)]
     pub(super) fn in_progress(self, start: TxId) -> FileName {
         self.at(IN_PROGRESS, start)
     }

@@ -22,7 +22,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Port, Process, Resource, Tag};
 use crate::protocols::namenode::edit::Edit;
-use crate::protocols::qjm::{Answer, Call, Manifest, Refusal, Reply, TxId};
+use crate::protocols::qjm::{Answer, Call, Manifest, Refusal, TxId};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
 use crate::systems::hdfs::api::qjournal::{
     Asker, JOURNAL_RPC_PORT, JournalId, JournalRequest, QJournal,
@@ -34,6 +34,7 @@ mod held;
 mod http;
 pub mod marks;
 pub mod options;
+mod storage;
 mod syncer;
 
 const RPC_HANDLER: u32 = 1;
@@ -155,7 +156,10 @@ impl Node {
 
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
+            Input::Connection(conn, event) => match self.server.take_at_once(conn, event, ctx) {
+                Some(incoming) => self.on_call(incoming, ctx),
+                None => self.on_connection(conn, event, ctx),
+            },
             Input::Granted(tag) => match tag.kind {
                 MONITOR => self.on_monitor(tag.arg, ctx),
                 SYNC_MONITOR => self.on_sync_monitor(journal_of(tag), ctx),
@@ -226,41 +230,19 @@ impl Node {
         let id = incoming.request.journal;
         let held = self.journals.get_mut(&id).expect("its journal is loaded");
         let call = (incoming.request.call, incoming.reply_to);
-        let answered = held.called(call, &self.options, ctx);
-        self.answer(id, answered, ctx);
-    }
-
-    #[inline(always)]
-    fn answer(&mut self, id: JournalId, answered: Option<Reply<Edit>>, ctx: &mut Ctx<'_>) {
-        if let Some(reply) = answered {
-            self.reply(id, reply, ctx);
-        }
-    }
-
-    fn reply(&mut self, id: JournalId, reply: Reply<Edit>, ctx: &mut Ctx<'_>) {
-        let held = self.journals.get_mut(&id).expect("its journal is loaded");
-        let caller = held.caller.take().expect("a call holds the monitor");
-        self.server.reply(caller, Ok(reply), ctx);
-        ctx.release(held.monitor);
-        self.server.free_handler(ctx);
+        held.called(call, &self.server, ctx);
     }
 
     fn on_disk(&mut self, tag: Tag, ok: bool, ctx: &mut Ctx<'_>) {
         let id = journal_of(tag);
         let Some(held) = self.journals.get_mut(&id) else { return };
-        let answered = match tag.kind {
-            JOURNAL_DISK => held.on_disk(ok, &self.options, ctx),
-            DOWNLOAD_DISK => held.on_download_synced(ok, &self.options, ctx),
-            WRITEBACK => {
-                held.on_writeback(ctx);
-                None
-            }
-            SYNC_DISK => {
-                return self.on_sync_stored(id, ok, ctx);
-            }
-            _ => None,
-        };
-        self.answer(id, answered, ctx);
+        match tag.kind {
+            JOURNAL_DISK => held.on_disk(ok, &self.server, ctx),
+            DOWNLOAD_DISK => held.downloaded(ok, &self.server, ctx),
+            WRITEBACK => held.storage.on_writeback(ctx),
+            SYNC_DISK => self.on_sync_stored(id, ok, ctx),
+            _ => {}
+        }
     }
 
     #[cold]
@@ -271,10 +253,9 @@ impl Node {
             ACCEPT_FETCH => {
                 let id = journal_of(tag);
                 let Some(held) = self.journals.get_mut(&id) else { return };
-                let Some(fetch) = held.fetch.take() else { return };
+                let Some(fetch) = held.storage.fetch.take() else { return };
                 fetch.on_timer(ctx);
-                let answered = held.downloaded(None, &self.options, ctx);
-                self.answer(id, answered, ctx);
+                held.downloaded(false, &self.server, ctx);
             }
             SYNC_FETCH => {
                 let id = journal_of(tag);
@@ -301,7 +282,7 @@ impl Node {
                 true => segments.at(start).ok().flatten()?,
                 false => segments.finalized_at(start)?,
             };
-            Some((held.files.log(&file), held.files.in_progress(start)))
+            Some((held.storage.files.log(&file), held.storage.files.in_progress(start)))
         });
         // A file that is being finalized still has its old name until its edits have been scanned.
         let edits = found.and_then(|(file, renamed)| {
@@ -315,15 +296,12 @@ impl Node {
         let ids: Vec<JournalId> = self.journals.keys().copied().collect();
         for id in ids {
             let held = self.journals.get_mut(&id).expect("it was just listed");
-            if let Some(fetch) = &mut held.fetch {
+            if let Some(fetch) = &mut held.storage.fetch {
                 match fetch.on_connection(conn, event, ctx) {
                     FetchStep::NotMine => {}
                     FetchStep::Goes => return,
-                    FetchStep::Ended(Ok(edits)) => return held.on_fetched(&edits, ctx),
-                    FetchStep::Ended(Err(_)) => {
-                        let answered = held.downloaded(None, &self.options, ctx);
-                        return self.answer(id, answered, ctx);
-                    }
+                    FetchStep::Ended(Ok(edits)) => return held.storage.on_fetched(&edits, ctx),
+                    FetchStep::Ended(Err(_)) => return held.downloaded(false, &self.server, ctx),
                 }
             }
             if let Round::Fetching { segment, fetch } = &mut held.syncer.round {
@@ -332,7 +310,7 @@ impl Node {
                     FetchStep::Goes => return,
                     FetchStep::Ended(Err(_)) => return self.end_sync_round(id, ctx),
                     FetchStep::Ended(Ok(edits)) => {
-                        let file = held.files.synced(segment.start);
+                        let file = held.storage.files.synced(segment.start);
                         let segment = *segment;
                         ctx.remove(file);
                         for edit in edits.iter() {
@@ -360,7 +338,7 @@ impl Node {
         let Some(process) = peer else { return self.end_sync_round(id, ctx) };
         let server = ServerAddress { process, port: JOURNAL_RPC_PORT };
         let call = Call::EditLogManifest { since: TxId(0), in_progress_ok: false };
-        let request = JournalRequest { journal: id, asker: Asker::JournalNode, call };
+        let request = Box::new(JournalRequest { journal: id, asker: Asker::JournalNode, call });
         let call = self.peers.call(ConnectionKey { server, user: 0, policy }, request, ctx);
         held.syncer.round = Round::Listing { call };
     }

@@ -404,7 +404,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let named_txid = log.last() + 1 + named as u64;
         for (at, change) in self.scratch.drain(..).enumerate() {
             let call = key.filter(|_| at == named);
-            let edit = Edit { txid: log.last() + 1, op: EditOp::Change(change), call };
+            let edit = Edit::new(log.last() + 1, EditOp::Change(change), call);
             let waiter = (at + 1 == count).then(|| {
                 let (txid, content) = (edit.txid, edit.content());
                 let call = key.map(|key| (key, named_txid));

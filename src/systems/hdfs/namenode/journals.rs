@@ -111,10 +111,10 @@ impl<S: SharedJournal> Journals<S> {
 
     /// True: done at once. A local file system answers a rename without delay worth a span.
     fn ask(&mut self, journal: usize, ctx: &mut Ctx<'_>) -> bool {
-        let work = self.work.clone().expect("an operation runs");
+        let work = self.work.as_ref().expect("an operation runs");
         let directory = match (&mut self.shared, journal) {
             (Some(shared), at) if at == self.shared_at => {
-                work.ask_of(shared, ctx);
+                work.clone().ask_of(shared, ctx);
                 return false;
             }
             (Some(_), local) => local - usize::from(self.shared_at < local),
@@ -130,7 +130,7 @@ impl<S: SharedJournal> Journals<S> {
                 ctx.sync(file, Tag::new(tags::LOCAL_SYNC));
                 return false;
             }
-            Work::Finalize { first, .. } => local_journal::finalize(directory, first, ctx),
+            Work::Finalize { first, .. } => local_journal::finalize(directory, *first, ctx),
         }
         true
     }

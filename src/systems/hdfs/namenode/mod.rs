@@ -250,10 +250,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         (conn, event): (crate::engine::process::Conn, ConnEvent),
         ctx: &mut Ctx<'_>,
     ) {
-        let taken = self.client_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
+        let taken = self.journals.shared.as_mut().is_some_and(|s| s.on_input(input, ctx))
+            || self.client_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.ha_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.namenode_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
-            || self.journals.shared.as_mut().is_some_and(|s| s.on_input(input, ctx))
             || self.blocks.as_mut().is_some_and(|blocks| blocks.on_connection(conn, event, ctx))
             || self.lifeline_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.tail.client.on_connection(conn, event, ctx);
@@ -410,9 +410,18 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
         }
         match input {
             Input::Started => self.on_started(ctx),
+            Input::Connection(conn, event)
+                if !self.tail.client.has_completed()
+                    && let Some(server) = &mut self.client_server
+                    && let Some(call) = server.take_at_once(conn, event, ctx) =>
+            {
+                self.on_client_call(call, ctx);
+            }
             Input::Connection(conn, event) => {
                 self.on_connection(input, (conn, event), ctx);
-                self.on_roll_answers(ctx);
+                if self.tail.client.has_completed() {
+                    self.on_roll_answers(ctx);
+                }
             }
             Input::Granted(tag) => self.on_granted(tag, ctx),
             Input::Timer(tag) => self.on_timer(tag, ctx),
@@ -429,10 +438,11 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
         }
         self.drain_shared(ctx);
         self.release_held(ctx);
-        for (span, tag) in std::mem::take(&mut self.work) {
+        for &(span, tag) in &self.work {
             ctx.work(span);
             ctx.arm(SimDuration::ZERO, tag);
         }
+        self.work.clear();
     }
 
     fn teardown(&self) -> SimDuration {

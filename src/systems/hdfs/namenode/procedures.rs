@@ -259,7 +259,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// The end and the start of a segment are edits; the step waits for their flush.
     fn sync_marker(&mut self, id: ProcedureId, op: EditOp, ctx: &mut Ctx<'_>) {
         let log = self.edit_log.as_mut().expect("open for writing");
-        let edit = Edit { txid: log.last() + 1, op, call: None };
+        let edit = Edit::new(log.last() + 1, op, None);
         log.force(edit, edit.bytes());
         log.barrier(Waiter::Procedure(id));
         self.last_applied = log.last();

@@ -121,7 +121,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     /// Answers that came to the roll proxy.
-    #[inline]
+    #[cold]
     pub(super) fn on_roll_answers(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(completion) = self.tail.client.completed() {
             let State::Rolling { call, attempts, limit } = self.tail.state else { continue };

@@ -53,7 +53,7 @@ pub(super) const fn of(step: Step) -> Mark {
     match step {
         Step::StateAsked => const { STATE_ASKED.mark() },
         Step::NewEpochSent => const { NEW_EPOCH_SENT.mark() },
-        Step::EpochEstablished => const { EPOCH_ESTABLISHED.mark() },
+        Step::EpochEstablished(_) => const { EPOCH_ESTABLISHED.mark() },
         Step::PrepareSent => const { PREPARE_SENT.mark() },
         Step::AcceptSent => const { ACCEPT_SENT.mark() },
         Step::RecoveryFinalizeSent => const { RECOVERY_FINALIZE_SENT.mark() },

@@ -8,31 +8,28 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use self::loggers::{Asked, Loggers};
 use self::options::Options;
 pub use self::options::QuorumJournalSetup;
-use crate::clients::hadoop_ipc::client::{IpcClient, TAG_KINDS};
-use crate::clients::hadoop_ipc::{
-    CallId, CallOutcome, Completion, ConnectionKey, LocalFailure, ServerAddress,
-};
-use crate::collections::{OrdMap, OrdSet};
+use self::writing::Writing;
+use crate::clients::hadoop_ipc::client::TAG_KINDS;
+use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Tag, Timer};
-use crate::history::{Fact, Term};
 use crate::protocols::Outbox;
 use crate::protocols::namenode::edit::Edit;
-use crate::protocols::qjm::channel::{Failure, IpcFailure};
-use crate::protocols::qjm::recovery::Assertion;
 use crate::protocols::qjm::select::{self, Selection, Selector, Stream, Wanted};
-use crate::protocols::qjm::writer::{self, Outcome, QuorumFailure, Step, Writer};
-use crate::protocols::qjm::{Answer, Call, Epoch, LoggerId, TxId};
+use crate::protocols::qjm::writer::{self, Outcome, QuorumFailure, Writer};
+use crate::protocols::qjm::{Epoch, LoggerId, TxId};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
-use crate::systems::hdfs::api::qjournal::{Asker, JOURNAL_RPC_PORT, JournalRequest, QJournal};
 use crate::systems::hdfs::segment_fetch::{FetchFailure, FetchStep, SegmentFetch};
 
+mod loggers;
 pub mod marks;
 mod options;
 #[cfg(test)]
 mod tests;
+mod writing;
 
 const WRITER_WAIT: u32 = TAG_KINDS;
 const READER_WAIT: u32 = TAG_KINDS + 1;
@@ -65,13 +62,6 @@ pub enum QuorumEvent {
     BrokeOff(Arc<[Edit]>),
 }
 
-/// Whose call it was.
-#[derive(Clone, Copy, Debug)]
-enum Asked {
-    Writer { writer: u64, logger: LoggerId },
-    Reader { number: u64, logger: LoggerId },
-}
-
 /// A run that is being fetched, and who else has it.
 #[derive(Clone, Debug)]
 struct Fetching {
@@ -97,16 +87,12 @@ pub struct QuorumJournal {
     setup: Arc<QuorumJournalSetup>,
     options: Arc<Options>,
     tag_base: u32,
-    ipc: IpcClient<QJournal>,
-    /// A handful, in no order: each journal is asked one thing at a time.
-    calls: Vec<(CallId, Asked)>,
+    loggers: Loggers,
     writer: Option<Writer<Edit>>,
     /// Counts writers; the present one has this number.
     writers: u64,
     /// Closed ones whose channels still have something to send.
     closed: OrdMap<u64, Writer<Edit>>,
-    /// Empty between two steps of the writer: room for what it asks.
-    outbox: Outbox<writer::Ask<Edit>>,
     writer_timer: Timer,
     selector: Selector<Edit>,
     selector_timer: Timer,
@@ -124,12 +110,10 @@ impl QuorumJournal {
         let options = Options::read(&setup);
         QuorumJournal {
             tag_base,
-            ipc: IpcClient::new(tag_base),
-            calls: Vec::new(),
+            loggers: Loggers::new(&setup, options.policy, tag_base),
             writer: None,
             writers: 0,
             closed: OrdMap::new(),
-            outbox: Outbox::default(),
             writer_timer: Timer::NONE,
             selector: Selector::new(options.select),
             selector_timer: Timer::NONE,
@@ -155,7 +139,7 @@ impl QuorumJournal {
             WRITER_WAIT => Some("quorum write time-out"),
             READER_WAIT => Some("quorum read time-out"),
             FETCH => Some("segment transfer time-out"),
-            _ => self.ipc.tag_name(tag),
+            _ => self.loggers.ipc.tag_name(tag),
         }
     }
 
@@ -182,8 +166,7 @@ impl QuorumJournal {
     /// `RPC.stopProxy` of the JVM's last proxy: connections close, and what was still to be sent is
     /// not.
     pub fn stop_client(&mut self, ctx: &mut Ctx<'_>) {
-        self.ipc.stop(ctx);
-        self.calls.clear();
+        self.loggers.stop(ctx);
         self.closed.clear();
     }
 
@@ -198,7 +181,7 @@ impl QuorumJournal {
         }
         for ask in out.effects {
             if let writer::Ask::Call { logger, call } = ask {
-                self.call(Asked::Writer { writer: number, logger }, call, ctx);
+                self.loggers.call(Asked::Writer { writer: number, logger }, call, ctx);
             }
         }
     }
@@ -226,7 +209,8 @@ impl QuorumJournal {
         bytes: u64,
         ctx: &mut Ctx<'_>,
     ) {
-        self.write(writer::Input::Flush { segment, first, edits, bytes }, ctx);
+        self.step_writer(writer::Input::Flush { segment, first, edits, bytes }, ctx);
+        self.settle(ctx);
     }
 
     /// `finalizeLogSegment`.
@@ -244,42 +228,25 @@ impl QuorumJournal {
         self.write(writer::Input::Format, ctx);
     }
 
+    #[inline(never)]
     fn write(&mut self, input: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
         self.step_writer(input, ctx);
         self.settle(ctx);
     }
 
+    #[inline(always)]
     fn step_writer(&mut self, input: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
         let Some(writer) = &mut self.writer else { return };
-        writer.step(input, ctx.now().monotonic, &mut self.outbox);
-        let epoch = writer.epoch();
-        self.outbox.turn_over(|broken| ctx.invariant(broken, false));
-        while let Some(ask) = self.outbox.effects.pop() {
-            match ask {
-                writer::Ask::Call { logger, call } => {
-                    self.call(Asked::Writer { writer: self.writers, logger }, call, ctx);
-                }
-                writer::Ask::Arm(span) => {
-                    ctx.rearm(&mut self.writer_timer, span, Tag::new(self.tag_base + WRITER_WAIT));
-                }
-                writer::Ask::Disarm => {
-                    ctx.cancel(self.writer_timer);
-                }
-                writer::Ask::Step(step) => self.pass(step, epoch, ctx),
-                writer::Ask::Done(outcome) => {
-                    note_outcome(&outcome, ctx);
-                    self.events.push_back(QuorumEvent::Written(outcome));
-                }
-            }
-        }
-    }
-
-    fn pass(&self, step: Step, epoch: Epoch, ctx: &mut Ctx<'_>) {
-        ctx.mark(marks::of(step));
-        if step == Step::EpochEstablished {
-            let (resource, term) = (self.setup.resource, Term(epoch.0));
-            ctx.note(Fact::TermBegun { resource, term });
-        }
+        let now = ctx.now().monotonic;
+        let mut writing = Writing {
+            writer: self.writers,
+            resource: self.setup.resource,
+            loggers: &mut self.loggers,
+            timer: (&mut self.writer_timer, Tag::new(self.tag_base + WRITER_WAIT)),
+            events: &mut self.events,
+            ctx,
+        };
+        writer.step(input, now, &mut writing);
     }
 
     // Reading.
@@ -372,7 +339,7 @@ impl QuorumJournal {
             match ask {
                 select::Ask::CallAll { number, call } => {
                     for logger in (0..).map(LoggerId).take(self.setup.journal_nodes.len()) {
-                        self.call(Asked::Reader { number, logger }, call.clone(), ctx);
+                        self.loggers.call(Asked::Reader { number, logger }, call.clone(), ctx);
                     }
                 }
                 select::Ask::CancelCalls { number } => {
@@ -380,7 +347,7 @@ impl QuorumJournal {
                         Asked::Reader { number: of, .. } => *of == number,
                         Asked::Writer { .. } => false,
                     };
-                    self.abandon(same, ctx);
+                    self.loggers.abandon(same, ctx);
                 }
                 select::Ask::Arm(span) => {
                     ctx.rearm(
@@ -442,7 +409,7 @@ impl QuorumJournal {
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
-        if self.ipc.on_connection(conn, event, ctx) {
+        if self.loggers.ipc.on_connection(conn, event, ctx) {
             return true;
         }
         let Some(fetching) = &mut self.fetching else { return false };
@@ -456,7 +423,7 @@ impl QuorumJournal {
 
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         match tag.kind.checked_sub(self.tag_base) {
-            Some(WRITER_WAIT) => self.step_writer(writer::Input::Woke, ctx),
+            Some(WRITER_WAIT) => self.write(writer::Input::Woke, ctx),
             Some(READER_WAIT) => {
                 let mut out = Outbox::default();
                 self.selector.step(select::Input::Woke, ctx.now().monotonic, &mut out);
@@ -468,40 +435,21 @@ impl QuorumJournal {
                     self.fetched(Err(failure), ctx);
                 }
             }
-            Some(_) | None => return self.ipc.on_timer(tag, ctx),
+            Some(_) | None => return self.loggers.ipc.on_timer(tag, ctx),
         }
         true
-    }
-
-    // Calls.
-
-    #[inline(always)]
-    fn call(&mut self, asked: Asked, call: Call<Edit>, ctx: &mut Ctx<'_>) {
-        let (Asked::Writer { logger, .. } | Asked::Reader { logger, .. }) = asked;
-        let process = self.setup.journal_nodes[logger.index()];
-        let server = ServerAddress { process, port: JOURNAL_RPC_PORT };
-        let key = ConnectionKey { server, user: 0, policy: self.options.policy };
-        let journal = self.setup.journal;
-        let request = JournalRequest { journal, asker: Asker::NameNode, call };
-        let id = self.ipc.call(key, request, ctx);
-        self.calls.push((id, asked));
-    }
-
-    fn abandon(&mut self, which: impl Fn(&Asked) -> bool, ctx: &mut Ctx<'_>) {
-        let gone: OrdSet<CallId> =
-            self.calls.extract_if(.., |(_, asked)| which(asked)).map(|(call, _)| call).collect();
-        for call in gone {
-            self.ipc.abandon(call, ctx);
-        }
     }
 
     /// Calls that ended, and what they set off, until nothing more ends at once.
     #[inline(always)]
     fn settle(&mut self, ctx: &mut Ctx<'_>) {
-        while let Some(Completion { call, outcome, .. }) = self.ipc.completed() {
-            let Some(at) = self.calls.iter().position(|(id, _)| *id == call) else { continue };
-            let (_, asked) = self.calls.swap_remove(at);
-            let result = result_of(outcome);
+        if self.loggers.ipc.has_completed() {
+            self.settle_all(ctx);
+        }
+    }
+
+    fn settle_all(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some((asked, result)) = self.loggers.ended() {
             match asked {
                 Asked::Writer { writer, logger } => {
                     let ended = writer::Input::RpcEnded { logger, result };
@@ -520,50 +468,4 @@ impl QuorumJournal {
             }
         }
     }
-}
-
-fn result_of(
-    outcome: CallOutcome<Result<Answer<Edit>, crate::protocols::qjm::Refusal>>,
-) -> Result<Answer<Edit>, Failure> {
-    match outcome {
-        CallOutcome::Reply(Ok(answer)) => Ok(answer),
-        CallOutcome::Reply(Err(refusal)) => Err(Failure::Refused(refusal)),
-        CallOutcome::Remote(_) => Err(Failure::Remote),
-        CallOutcome::Failed(failure) => Err(Failure::Ipc(match failure {
-            LocalFailure::ConnectRefused
-            | LocalFailure::ConnectTimedOut
-            | LocalFailure::NoRoute => IpcFailure::NotSent,
-            LocalFailure::SocketTimeout => IpcFailure::TimedOut,
-            LocalFailure::Eof | LocalFailure::Reset | LocalFailure::ConnectionTimedOut => {
-                IpcFailure::SentAndLost
-            }
-        })),
-    }
-}
-
-fn note_outcome(outcome: &Outcome, ctx: &mut Ctx<'_>) {
-    let (note, fields) = match outcome {
-        Outcome::Recovered { epoch, segment } => {
-            let (start, end) = segment.map_or((0, 0), |found| (found.start.0, found.end.0));
-            (marks::RECOVERED_NOTE, [epoch.0, start, end, 0])
-        }
-        Outcome::Failed(failure) => {
-            let why = match failure {
-                QuorumFailure::TimedOut => 0,
-                QuorumFailure::TooManyFailures { .. } => 1,
-                QuorumFailure::Assertion(assertion) => {
-                    // That one is a guard against disks that have forgotten, and meant to go off.
-                    let is_meant = matches!(assertion, Assertion::WouldDropCommitted { .. });
-                    ctx.invariant("model/qjm-recovery-meets-no-assertion", is_meant);
-                    2
-                }
-            };
-            (marks::QUORUM_LOST, [why, 0, 0, 0])
-        }
-        Outcome::SegmentStarted
-        | Outcome::Flushed { .. }
-        | Outcome::Finalized
-        | Outcome::Formatted => return,
-    };
-    ctx.note(Fact::Noted { name: note.note(), fields });
 }

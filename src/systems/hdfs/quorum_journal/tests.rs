@@ -14,7 +14,7 @@ use crate::engine::process::{Interface, Process};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::trigger::{Crash, MarkTrigger};
 use crate::engine::world::{HostOptions, ProcessOptions, World};
-use crate::history::ResourceName;
+use crate::history::{Fact, ResourceName};
 use crate::protocols::namenode::edit::EditOp;
 use crate::protocols::qjm::bugs::Rules;
 use crate::protocols::qjm::journal::JournalRules;
@@ -77,7 +77,7 @@ struct Scribe {
 
 impl Scribe {
     fn write(&mut self, count: u64, ctx: &mut Ctx<'_>) {
-        let edit = |txid| Edit { txid, op: EditOp::StartLogSegment, call: None };
+        let edit = |txid| Edit::new(txid, EditOp::StartLogSegment, None);
         let edits: Arc<[Edit]> = (self.next..self.next + count).map(edit).collect();
         let bytes = edits_bytes(&edits);
         self.log.flush(TxId(self.segment), (TxId(self.next), edits), bytes, ctx);

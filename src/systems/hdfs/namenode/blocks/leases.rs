@@ -155,7 +155,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             self.namespace.apply(*change);
             self.change_blocks(*change, None, ctx.now().monotonic);
             let log = self.edit_log.as_mut().expect("there is room in it");
-            let edit = Edit { txid: log.last() + 1, op: EditOp::Change(*change), call: None };
+            let edit = Edit::new(log.last() + 1, EditOp::Change(*change), None);
             let queued = log.enqueue(edit.bytes(), None, |_| edit);
             assert_ne!(queued, Err(QueueFull), "room was asked for");
             self.last_applied = log.last();
