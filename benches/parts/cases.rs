@@ -6,6 +6,10 @@ use hadr::runner::{Session, Watch};
 use hadr::scenario::{Document, FileReader, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
+/// That of the program.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 struct Disk;
 
 impl FileReader for Disk {

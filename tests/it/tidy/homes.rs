@@ -17,6 +17,7 @@ const HOMES: &[(&str, &[&str])] = &[
     ("ctrlc", &["cli::campaign"]),
     ("indicatif", &["cli::campaign"]),
     ("libm", &["engine::floats"]),
+    ("mimalloc", &["main"]),
     ("minijinja", &["report::html"]),
     ("plotters", &["report::plots"]),
     ("quick_xml", &["scenario::import::xml", "report::told"]), // it reads, and escapes
