@@ -11,8 +11,8 @@ use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
 use crate::history::Fact;
 
-/// Fields and no list of objects: a call that goes to another checker each time is never foreseen
-/// by the processor, and costs more than most of them do.
+/// Fields and no list of objects: a call that goes to another checker each time is badly foreseen
+/// (docs/PERFORMANCE.md).
 macro_rules! checkers {
     ($($name:ident: $checker:ty,)*) => {
         #[derive(Clone, Debug, Default)]
