@@ -10,10 +10,10 @@ use std::sync::Arc;
 use super::ci::{CiArgs, RUNS_TO_ITS_END, aborted};
 use super::common::{SetArgs, complain, print, read_scenario, replay_of};
 use super::files::read_json;
+use super::fuzz::Moved;
 use super::which::WhichRun;
 use super::{Failure, Outcome, compare, fuzz};
 use crate::campaign::expect::disappointments;
-use crate::campaign::fuzz::about::About;
 use crate::faults::{Fault, Kind, Trigger};
 use crate::oracle::{Gap, PROPERTIES};
 use crate::report::run_json::hex;
@@ -187,17 +187,17 @@ fn one(
     }
     if unexpected.is_none() && is_to_hold && was_seen && is_another && 0 < runs {
         match fuzz::at_other_moments(file, finding, runs, registry)? {
-            (About { held, others, .. }, None) => {
+            Moved::Held(held) => {
                 outcome += &format!(", also with its faults at {held} of {runs} other moments");
-                if !others.is_empty() {
-                    outcome += &format!(" (others break {})", Vec::from_iter(others).join(", "));
-                }
                 unexpected = (held == 0).then_some(Told::INCONCLUSIVE);
             }
-            (_, Some(how)) => {
-                unexpected = Some(&finding.property);
-                outcome.push_str(" in this run, but is not mended");
-                changes.push_str(&format!(". It breaks in:\n     {how}"));
+            Moved::Breaks { property, reproduce } => {
+                unexpected = Some(property);
+                outcome += &match property == finding.property {
+                    true => " in this run, but is not mended".to_string(),
+                    false => format!(", but at other moments its faults break {property}"),
+                };
+                changes.push_str(&format!(". It breaks in:\n     {reproduce}"));
             }
         }
     }

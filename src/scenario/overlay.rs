@@ -14,6 +14,8 @@ use super::written::text;
 
 /// What a file that is written beside its design brings itself.
 const OWN: [&str; 3] = ["fault", "expect", "finding"];
+/// What it repeats though its design says the same: other calls would be another test.
+const KEPT: &str = "workload";
 
 /// The head of a file that reads as `file` does under `sets`, but for its faults, expectations and
 /// finding. It includes `file` under the name `include`; unless something was taken away, which no
@@ -32,7 +34,8 @@ pub fn overlay(
         table.retain(|name, _| !OWN.contains(&name.as_str()));
         Ok(table)
     };
-    let (under, over) = (read(&[])?, read(sets)?);
+    let (mut under, over) = (read(&[])?, read(sets)?);
+    under.retain(|name, _| name != KEPT);
     Ok(match keeps_all(&under, &over) {
         true => format!("include = {}\n{}", text(include), changes("", &under, &over)),
         false => {
@@ -127,9 +130,11 @@ mod tests {
     }
 
     #[test]
-    fn only_what_differs_is_written_and_once() {
+    fn the_workload_and_what_differs_are_written_once() {
         let head = written(&["run.jitter=5s", "config.hdfs.dfs.a=1", "run.jitter=0s"]);
-        assert_eq!(head, "include = \"design.toml\"\nrun.jitter = \"0s\"\n");
+        let workload = r#"workload = [{ clients = 1, rate = "1/s" }, { clients = 2 }]"#;
+        let lines = [r#"include = "design.toml""#, r#"run.jitter = "0s""#, workload];
+        assert_eq!(Vec::from_iter(head.lines()), lines);
     }
 
     #[test]

@@ -39,14 +39,17 @@ fn a_fault_that_has_missed_its_moment_mends_nothing() {
             5 * nth - 3
         )
     };
-    let replay = |force_sync: &str, runs: &str| {
+    let replay = |force_sync: &str, runs: &str, property: &str| {
         let design = ensemble(3, &format!(", forceSync = '{force_sync}'"));
-        let text = finding(&design, &[1, 2, 3].map(loss).join(", "), "log/committed-survives");
+        let text = finding(&design, &[1, 2, 3].map(loss).join(", "), property);
         let (told, _, status) = outcome(&["replay", &folder.file("a.toml", &text), "--runs", runs]);
         (status, told)
     };
-    assert_eq!([replay("no", "0").0, replay("yes", "128").0], [0, 0]);
-    let (status, told) = replay("no", "128");
+    let (own, other) = ("log/committed-survives", "service/once");
+    assert_eq!([replay("no", "0", own).0, replay("yes", "128", own).0], [0, 0]);
+    let (status, told) = replay("no", "128", other);
+    assert!(status == 1 && told.contains("at other moments its faults break log/"), "{told}");
+    let (status, told) = replay("no", "128", own);
     assert!(status == 1 && told.contains("is not mended") && told.contains("hadr run "), "{told}");
 }
 

@@ -64,6 +64,19 @@ fn a_finding_is_not_mended_by_taking_its_clients_away() {
     assert_eq!(statuses, [0, 3]);
 }
 
+/// Two servers do not bear the loss of one, and without a client nobody notices.
+#[test]
+fn a_finding_keeps_its_workload_when_its_design_gets_another() {
+    let folder = Folder::new();
+    let pair = ENSEMBLE.replace("zookeeper = 3", "zookeeper = 2");
+    let design = folder.file("a.toml", &format!("{pair}{WRITER}"));
+    let out = folder.path("out").to_string_lossy().into_owned();
+    assert_eq!(outcome(&["fuzz", &design, "--sweep", "single", "--out", &out]).2, 1);
+    folder.file("a.toml", &pair);
+    let (told, _, status) = outcome(&["replay", &out]);
+    assert!(status == 1 && told.contains("same run"), "{told}");
+}
+
 #[test]
 fn a_merge_passes_neither_without_a_part_nor_over_a_finding() {
     let folder = Folder::new();

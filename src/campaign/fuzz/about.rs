@@ -4,8 +4,6 @@
 //! Never here: new faults, which would find what else is wrong with a design.
 //! Modelled on: Hypothesis, which tries the neighbours of a stored example.
 
-use std::collections::BTreeSet;
-
 use super::{Aborted, Branch, FUTURES, Fate, Found, Search};
 use crate::campaign::pool::Pool;
 use crate::faults::draw::Drawer;
@@ -16,12 +14,10 @@ const ROUND: usize = 4;
 /// What a known plan does at other moments.
 #[derive(Default)]
 pub struct About {
-    /// The first run that breaks its property.
+    /// The first run that breaks its property; without one, the first that breaks another.
     pub found: Option<Found>,
-    /// Runs before it in which a fault struck, and that came to their end without a violation.
+    /// Runs in which a fault struck, and that came to their end without a violation.
     pub held: u64,
-    /// What the others broke instead.
-    pub others: BTreeSet<&'static str>,
 }
 
 impl Search<'_> {
@@ -51,14 +47,13 @@ impl Search<'_> {
                     .any(|(injury, _)| matches!(injury.fate, Fate::Struck { .. }));
                 let is_tried = (is_struck || tried.plan.is_empty()) && !judged.given_up;
                 about.held += u64::from(is_tried && judged.violations.is_empty());
-                let all = judged.violations.iter().map(|one| one.property);
-                about.others.extend(all.filter(|other| *other != property));
-                let mut broken = tried.judged.violations.into_iter();
-                if let Some(violation) = broken.find(|one| one.property == property) {
-                    let (seed, plan) = (tried.seed, tried.plan);
-                    let found = Some(Found { run, events, seed, plan, violation });
-                    return Ok(About { found, ..about });
+                let own = judged.violations.iter().find(|one| one.property == property);
+                let Some(violation) = own.or(judged.violations.first()).cloned() else { continue };
+                let found = Found { run, events, seed: tried.seed, plan: tried.plan, violation };
+                if own.is_some() {
+                    return Ok(About { found: Some(found), ..about });
                 }
+                about.found.get_or_insert(found);
             }
         }
         Ok(about)

@@ -371,23 +371,30 @@ pub(super) fn repeat(file: &str, finding: &Finding, registry: &Registry) -> Outc
     design_of(file, registry)?.repeat(finding.seed)
 }
 
-/// What the faults of a finding do at so many other moments, and the command of a run in which they
-/// break its property.
+/// What the faults of a finding do at other moments.
+pub(super) enum Moved {
+    /// Nothing broke; in so many runs a fault struck.
+    Held(u64),
+    /// A property, and the command of a run in which they break it.
+    Breaks { property: &'static str, reproduce: String },
+}
+
+/// Tries the faults of a finding at so many other moments.
 pub(super) fn at_other_moments(
     file: &str,
     finding: &Finding,
     runs: u64,
     registry: &Registry,
-) -> Result<(About, Option<String>), Failure> {
+) -> Result<Moved, Failure> {
     let design = design_of(file, registry)?;
-    let about = design.about(finding, runs)?;
-    let Some(Found { seed, plan, .. }) = &about.found else { return Ok((about, None)) };
+    let About { found, held } = design.about(finding, runs)?;
+    let Some(Found { seed, plan, violation, .. }) = &found else { return Ok(Moved::Held(held)) };
     let faults = format!("fault={}", written::list(&design.whole(plan)?, &design.words));
     let mut words = ["hadr", "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
     for set in design.set.sets.into_iter().chain([faults]) {
         words.extend(["--set".to_string(), set]);
     }
-    Ok((about, Some(quoted(&words))))
+    Ok(Moved::Breaks { property: violation.property, reproduce: quoted(&words) })
 }
 
 /// At the role that was struck first: the finding's own file is in no pull request.
