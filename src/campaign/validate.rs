@@ -228,9 +228,11 @@ fn recovered(scenario: &Scenario, record: &Record) -> bool {
     measure.is_some_and(|measure| measure.outages.iter().all(|outage| !outage.rto.censored()))
 }
 
+/// Of all clients together: it has an end though one of them is never served again.
 fn silence(scenario: &Scenario, record: &Record) -> Seen {
-    let gap = service(scenario, record).and_then(|service| service.measure.ack_gap);
-    gap.filter(|_| recovered(scenario, record)).map_or(Seen::Never, Seen::After)
+    let measure = service(scenario, record).map(|service| &service.measure);
+    let ended = measure.filter(|measure| measure.served_at_end || recovered(scenario, record));
+    ended.and_then(|measure| measure.ack_gap).map_or(Seen::Never, Seen::After)
 }
 
 /// A client that was silent for all of an outage without an end has never been served again.

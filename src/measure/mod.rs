@@ -106,6 +106,9 @@ pub struct ServiceMeasure {
     /// Data were damaged and repaired: an outage, though requests were served meanwhile.
     #[serde(default)]
     pub damaged: bool,
+    /// Somebody was served in the last stability window, be it within an outage of others.
+    #[serde(default)]
+    pub served_at_end: bool,
     /// Requests served.
     pub acked: u64,
     /// Requests answered with failure.

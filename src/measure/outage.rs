@@ -167,6 +167,8 @@ pub(super) struct Tracker {
     served_last: Option<SimTime>,
     /// The same, but that a gap also begins with the first request and ends with the load.
     ack_last: Option<SimTime>,
+    /// The last one before the load stopped.
+    served_under_load: Option<SimTime>,
     ack_gap_max: SimDuration,
     /// Each living client that has had an answer: when it last asked, if that went well.
     last_good: OrdMap<ProcessId, Option<SimTime>>,
@@ -208,6 +210,7 @@ impl Tracker {
             fastest: None,
             served_last: None,
             ack_last: None,
+            served_under_load: None,
             ack_gap_max: SimDuration::ZERO,
             last_good: OrdMap::new(),
             counts: Counts::default(),
@@ -273,6 +276,9 @@ impl Tracker {
                 self.counts.acked += 1;
                 self.gap_ends(entry.at);
                 self.served_last = Some(entry.at);
+                if self.horizon.is_none() {
+                    self.served_under_load = Some(entry.at);
+                }
                 if self.noticeable.is_none() && self.was_up(request.invoked, entry.at) {
                     self.calm.record(latency);
                 }
@@ -401,6 +407,7 @@ impl Tracker {
             staleness: None,      // so it does here
             unavailable: self.bare.length(),
             damaged: self.was_damaged,
+            served_at_end: self.served_under_load.is_some_and(|last| end <= last + self.stability),
             acked: counts.acked,
             failed: counts.failed,
             unknown: counts.unknown,

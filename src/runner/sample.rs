@@ -40,6 +40,7 @@ pub(crate) fn record() -> Record {
     };
     let writes = ServiceMeasure {
         damaged: false,
+        served_at_end: true,
         noticeable: ms(1_000),
         outages: vec![outage],
         rto: outage.rto,
