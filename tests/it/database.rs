@@ -45,6 +45,7 @@ fn what_is_lost_was_acknowledged_while_nobody_waited() {
             format!("fault.1.at={cut}s"),
             format!("fault.2.at={cut}100ms"),
             format!("config.mysql.rpl_semi_sync_master_enabled={semi_sync}"),
+            "config.hive.profile=hive-4.0-mended".to_string(), // a stuck session audits nothing
         ];
         let sets: Vec<&str> = sets.iter().map(String::as_str).collect();
         let case = Case::load("metastore/asynchronous-failover", &sets).expect("a case");

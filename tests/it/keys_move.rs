@@ -242,6 +242,7 @@ const WHERE: &[(&str, &[&str])] = &[
             "hadr.mysqld.start",
             "hadr.mysqld.statement-work",
             "metastore.client.connect.retry.delay",
+            "metastore.client.socket.lifetime",
             "metastore.failure.retries",
             "metastore.thrift.uri.selection",
         ],

@@ -26,6 +26,7 @@ mod keys;
 mod keys_move;
 mod look;
 mod mended;
+mod metastore;
 mod observers;
 mod parts;
 mod phases;

@@ -28,12 +28,22 @@ fn a_drill_is_not_confirmed_by_what_was_not_seen() {
         (r#"{"outcomes": {"lost": false}}"#, "workload.0.service=hdfs-meta-read", 3, "0 of 0 runs"),
         (r#"{"clients_s": {"hdfs-meta-write": ["never"]}}"#, dead, 0, "agrees"),
         (r#"{"clients_s": {"hdfs-meta-write": [55]}}"#, dead, 1, "never"),
+        (r#"{"outage_s": "never"}"#, dead, 0, "agrees"),
         (r#"{"outage_s": "never"}"#, "workload=[]", 2, "no [[workload]]"),
         (r#"{"outcomes": {"exited/zkfc": false}}"#, dead, 2, "has no zkfc"),
     ] {
         let (text, ended) = validate(&format!("{SMALL}{KILL}"), line, &[set]);
         assert!(ended == status && text.contains(says), "{line}: {ended}: {text}");
     }
+}
+
+#[test]
+fn one_client_that_is_never_served_again_is_no_silence_of_all() {
+    let case = "scenarios/cases/metastore/a-session-keeps-a-dead-connection.toml";
+    let scenario = format!("include = '{}/{case}'", env!("CARGO_MANIFEST_DIR"));
+    let line = r#"{"outage_s": 0, "clients_s": {"hms-ddl": [0, 0, "never"]}, "resolution_s": 1}"#;
+    let (text, status) = validate(&scenario, line, &["run.horizon=70s"]);
+    assert_eq!(status, 0, "{text}");
 }
 
 #[test]

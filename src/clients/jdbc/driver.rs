@@ -36,7 +36,7 @@ impl Driver {
     /// # Errors
     /// What the driver would refuse.
     pub fn read(url: &str, login_max: SimDuration) -> Result<Driver, String> {
-        let is_postgres = url.starts_with("jdbc:postgresql:");
+        let is_postgres = is_postgres(url);
         let unit = SimDuration::from_millis(if is_postgres { 1_000 } else { 1 });
         // Zero is no limit.
         let span = |name: &str| -> Result<Option<SimDuration>, String> {
@@ -73,6 +73,11 @@ impl Driver {
             read_max,
         })
     }
+}
+
+/// Whether an address is one of PostgreSQL's driver.
+pub fn is_postgres(url: &str) -> bool {
+    url.starts_with("jdbc:postgresql:")
 }
 
 /// What stands behind the `?`.

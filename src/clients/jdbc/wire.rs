@@ -24,6 +24,8 @@ pub struct Row {
 pub enum Statement {
     /// `isValid`, a connection test.
     Ping,
+    /// SET of a variable of the session.
+    Set,
     /// SELECT of one row.
     Read(Row),
     /// SELECT of so many rows of a table from a key on.
@@ -201,6 +203,7 @@ impl Interface for MySql {
         match packet {
             Packet::Handshake => "handshake",
             Packet::Query(Statement::Ping, _) => "ping",
+            Packet::Query(Statement::Set, _) => "set",
             Packet::Query(Statement::Read(_) | Statement::Scan(..) | Statement::Stale(..), _) => {
                 "select"
             }
@@ -262,9 +265,10 @@ impl Interface for MySql {
 }
 
 /// Every kind of packet.
-pub const KINDS: [&str; 25] = [
+pub const KINDS: [&str; 26] = [
     "handshake",
     "ping",
+    "set",
     "select",
     "select for update",
     "insert",

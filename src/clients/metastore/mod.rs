@@ -4,7 +4,7 @@
 //! Never here: what a call means; a Metastore's own patience with its database.
 //! Modelled on: Hive 4.0.1 `RetryingMetaStoreClient`, `HiveMetaStoreClient.open`,
 //! `promoteRandomMetaStoreURI`.
-//! Left out: `metastore.client.socket.lifetime`, resolvers, methods that are never repeated.
+//! Left out: resolvers, methods that are never repeated.
 
 pub mod transactions;
 pub mod wire;
@@ -17,7 +17,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::dice::{Purpose, below};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
-use crate::engine::time::SimDuration;
+use crate::engine::time::{Monotonic, SimDuration};
 use wire::{HmsMessage, HmsRequest, HmsResponse, ThriftHiveMetastore};
 
 const ORDER: Purpose = Purpose::named("metastore-client/uri-order");
@@ -41,6 +41,8 @@ pub struct MetaStoreOptions {
     pub failure_retries: u32,
     /// `metastore.client.socket.timeout`
     pub socket_timeout: SimDuration,
+    /// `metastore.client.socket.lifetime`; zero: no limit.
+    pub socket_lifetime: SimDuration,
     /// `metastore.client.connection.timeout`
     pub connection_timeout: SimDuration,
     /// The address is a name: who resolves it, and how long an answer is kept (none: for ever).
@@ -88,7 +90,8 @@ pub struct MetaStoreClient {
     number: u32,
     failures: u32,
     sent: bool,
-    was_open: bool,
+    /// `lastConnectionTime`
+    opened: Option<Monotonic>,
     shuffles: u64,
     resolver: Option<Resolver>,
     ended: VecDeque<Called>,
@@ -111,7 +114,7 @@ impl MetaStoreClient {
             number: 0,
             failures: 0,
             sent: false,
-            was_open: false,
+            opened: None,
             shuffles: 0,
             ended: VecDeque::new(),
         }
@@ -125,10 +128,14 @@ impl MetaStoreClient {
     /// Makes a call.
     pub fn call(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>) {
         (self.call, self.failures, self.sent) = (Some(request), 0, false);
+        let (now, lifetime) = (ctx.now().monotonic, self.options.socket_lifetime);
+        if !lifetime.is_zero() && self.opened.is_some_and(|opened| lifetime <= now.since(opened)) {
+            return self.reconnect(ctx);
+        }
         if self.conn.is_some() {
             return self.send(ctx);
         }
-        if self.was_open {
+        if self.opened.is_some() {
             return self.fails(ctx); // it writes to a closed socket first
         }
         if self.shuffles == 0 && self.options.random {
@@ -162,6 +169,17 @@ impl MetaStoreClient {
             ctx.send::<ThriftHiveMetastore>(conn, HmsMessage::Call(self.number, request));
         }
         ctx.arm(given_up_after(self.options.socket_timeout), self.tag(SOCKET))
+    }
+
+    fn reconnect(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(conn) = self.conn.take() {
+            ctx.close(conn);
+        }
+        if self.options.random && 1 < self.order.len() {
+            let other = 1 + self.draw(self.order.len() as u64 - 1, ctx);
+            self.order.swap(0, other); // `promoteRandomMetaStoreURI`
+        }
+        self.connect(0, 0, ctx);
     }
 
     /// `open`: every address, and all of them again after a pause.
@@ -238,7 +256,7 @@ impl MetaStoreClient {
             match event {
                 ConnEvent::Connected => {
                     ctx.cancel(limit);
-                    (self.conn, self.was_open) = (Some(conn), true);
+                    (self.conn, self.opened) = (Some(conn), Some(ctx.now().monotonic));
                     self.phase = Phase::Greets { limit: self.ask(HmsRequest::SetUgi, ctx) };
                 }
                 ConnEvent::Refused
@@ -318,13 +336,7 @@ impl MetaStoreClient {
             }
             (SOCKET, Phase::Calls { .. } | Phase::Greets { .. }) => self.fails(ctx),
             (PAUSE, Phase::PausesInRound(round)) => self.connect(0, round, ctx),
-            (PAUSE, Phase::PausesBeforeRepeat) => {
-                if self.options.random && 1 < self.order.len() {
-                    let other = 1 + self.draw(self.order.len() as u64 - 1, ctx);
-                    self.order.swap(0, other); // `promoteRandomMetaStoreURI`
-                }
-                self.connect(0, 0, ctx);
-            }
+            (PAUSE, Phase::PausesBeforeRepeat) => self.reconnect(ctx),
             _ => return kind < MetaStoreClient::TIMER_KINDS,
         }
         true

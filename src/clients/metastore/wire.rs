@@ -35,6 +35,8 @@ pub enum HmsRequest {
     SetUgi,
     /// `create_table`; its definition is a hash.
     CreateTable(TableName, u64),
+    /// `add_partitions` with `ifNotExists`, as Impala calls it; a partition is kept as a table is.
+    AddPartition(TableName, u64),
     /// `alter_table`: another definition.
     AlterTable(TableName, u64),
     /// `get_table`
@@ -49,6 +51,16 @@ pub enum HmsRequest {
     GetEvents(u64),
     /// A call about Hive's own transactions and locks.
     Txn(TxnRequest),
+}
+
+impl HmsRequest {
+    /// The table or partition that it makes.
+    pub const fn makes(self) -> Option<TableName> {
+        if let HmsRequest::CreateTable(name, _) | HmsRequest::AddPartition(name, _) = self {
+            return Some(name);
+        }
+        None
+    }
 }
 
 /// What is asked about Hive's own transactions and locks.
@@ -146,6 +158,7 @@ impl Interface for ThriftHiveMetastore {
         match message {
             HmsMessage::Call(_, HmsRequest::SetUgi) => "set_ugi",
             HmsMessage::Call(_, HmsRequest::CreateTable(..)) => "create_table",
+            HmsMessage::Call(_, HmsRequest::AddPartition(..)) => "add_partitions",
             HmsMessage::Call(_, HmsRequest::AlterTable(..)) => "alter_table",
             HmsMessage::Call(_, HmsRequest::GetTable(_)) => "get_table",
             HmsMessage::Call(_, HmsRequest::GetTables(_) | HmsRequest::GetAllTables(_)) => {
@@ -175,7 +188,12 @@ impl Interface for ThriftHiveMetastore {
 
     fn bytes(message: &HmsMessage) -> u32 {
         match message {
-            HmsMessage::Call(_, HmsRequest::CreateTable(..) | HmsRequest::AlterTable(..)) => 1_500,
+            HmsMessage::Call(
+                _,
+                HmsRequest::CreateTable(..)
+                | HmsRequest::AddPartition(..)
+                | HmsRequest::AlterTable(..),
+            ) => 1_500,
             HmsMessage::Reply(_, HmsResponse::Table(_)) => 1_800,
             HmsMessage::Reply(_, HmsResponse::Tables(tables, _)) => {
                 100 + 40 * u32::try_from(tables.len()).unwrap_or(0)
@@ -196,9 +214,10 @@ impl Interface for ThriftHiveMetastore {
 }
 
 /// Every kind of message.
-pub const KINDS: [&str; 16] = [
+pub const KINDS: [&str; 17] = [
     "set_ugi",
     "create_table",
+    "add_partitions",
     "alter_table",
     "get_table",
     "get_tables",

@@ -230,6 +230,7 @@ fn options_of(
         retry_delay: config.get(keys::CLIENT_CONNECT_RETRY_DELAY),
         failure_retries: count(config, keys::FAILURE_RETRIES),
         socket_timeout: config.get(keys::CLIENT_SOCKET_TIMEOUT),
+        socket_lifetime: config.get(keys::CLIENT_SOCKET_LIFETIME),
         connection_timeout: config.get(keys::CLIENT_CONNECTION_TIMEOUT),
         name: is_name.then_some((first, keeps)),
         base_kind: 0,

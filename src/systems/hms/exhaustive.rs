@@ -92,6 +92,7 @@ impl Store {
             }
             Statement::Commit
             | Statement::Ping
+            | Statement::Set
             | Statement::Scan(..)
             | Statement::Stamp(_)
             | Statement::Stale(..)

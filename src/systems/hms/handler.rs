@@ -1,7 +1,7 @@
 //! Handler: a call from its arrival to its answer, in a Metastore or in its client's own process.
 //!
 //! Here: a borrowed connection, statement after statement, and the repetitions.
-//! Never here: which statements a call has (`script`), the pool (`clients::jdbc`), who called.
+//! Never here: which statements a call has (`script`, `object_store`), the pool, who called.
 //! Modelled on: Hive 4.0.1 `RetryingHMSHandler`, `HMSHandler`.
 
 use std::collections::VecDeque;
@@ -10,17 +10,29 @@ use std::sync::Arc;
 use super::api::{HmsRequest, HmsResponse};
 use super::bugs::Rules;
 use super::keys;
+use super::object_store::{self, Loss, PRIMARY, RESET, SECONDARY_SIZE, Trip};
 use super::script::{self, Next};
-use crate::clients::jdbc::driver::Driver;
+use crate::clients::jdbc::driver::{self, Driver};
 use crate::clients::jdbc::wire::{MySql, Packet, Reply, Statement};
 use crate::clients::jdbc::{Lent, Pool, PoolOptions, Ticket};
-use crate::collections::OrdMap;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, ResourceName};
+use crate::systems::NoteSpec;
+
+/// A connection was lost while the pool took it back.
+pub(super) const STUCK: NoteSpec = NoteSpec {
+    name: "hms/session-stuck",
+    phrase: "a session keeps a dead connection to the database, until its client connects anew",
+    headline: true,
+};
+
+/// A client's connection, whose thread has an `ObjectStore` of its own; none: no Thrift.
+type Session = Option<Conn>;
 
 /// What a Metastore is made with.
 #[derive(Clone, Debug)]
@@ -33,6 +45,9 @@ pub(super) struct HmsOptions {
     rules: Rules,
     /// Rows are written together or not at all; else each by itself.
     has_transactions: bool,
+    /// Not so with PostgreSQL, whose driver keeps `autocommit` and whose isolation is Hive's.
+    sends_resets: bool,
+    sessions_stick: bool,
     /// The first of [`Handler::TIMER_KINDS`] tag kinds that belong to it.
     base_kind: u32,
     pool: PoolOptions,
@@ -51,6 +66,7 @@ impl HmsOptions {
     ) -> Result<HmsOptions, String> {
         let size = config.get(keys::CONNECTION_POOLING_MAX_CONNECTIONS);
         let patience = config.get(keys::CONNECTION_TIMEOUT);
+        let url = config.get(keys::CONNECT_URL_KEY);
         Ok(HmsOptions {
             retry_attempts: config.get(keys::HMSHANDLER_RETRY_ATTEMPTS),
             retry_interval: config.get(keys::HMSHANDLER_RETRY_INTERVAL),
@@ -58,6 +74,8 @@ impl HmsOptions {
             events,
             rules,
             has_transactions: config.get(keys::RAW_STORE_IMPL).ends_with(".ObjectStore"),
+            sends_resets: !driver::is_postgres(&url),
+            sessions_stick: config.profile() != keys::HIVE_4_0_MENDED,
             base_kind,
             pool: PoolOptions {
                 servers: databases,
@@ -65,10 +83,14 @@ impl HmsOptions {
                 patience,
                 attempt_work: config.get(keys::HADR_CALL_WORK),
                 lifetime: config.get(keys::CONNECTION_LIFETIME),
-                driver: Driver::read(&config.get(keys::CONNECT_URL_KEY), patience)?,
+                driver: Driver::read(&url, patience)?,
                 base_kind: base_kind + 1,
             },
         })
+    }
+
+    fn trips(&self, request: HmsRequest) -> Option<[&'static [Trip]; 2]> {
+        object_store::trips(request).filter(|_| self.has_transactions)
     }
 }
 
@@ -76,9 +98,15 @@ impl HmsOptions {
 #[derive(Clone, Debug)]
 struct Worker<W> {
     whom: W,
+    session: Session,
     request: HmsRequest,
     failures: u64,
     database: Option<Conn>,
+    /// Which pool has lent that, or is to.
+    pool: usize,
+    /// What is left before its transaction or, once it has its answer, behind that. The first is
+    /// under way.
+    trips: &'static [Trip],
     asked: Statement,
     /// The look for a database has failed once.
     looks_again: bool,
@@ -96,33 +124,40 @@ struct Worker<W> {
 #[derive(Clone, Debug)]
 pub(super) struct Handler<W> {
     options: Arc<HmsOptions>,
-    pool: Pool,
+    pools: [Pool; 2],
     workers: OrdMap<Ticket, Worker<W>>,
+    stuck: OrdSet<Session>,
     last: u64,
     answered: VecDeque<(W, HmsResponse)>,
 }
 
 impl<W> Handler<W> {
-    /// Tag kinds that belong to one handler: its pause, and its pool's.
-    pub(super) const TIMER_KINDS: u32 = 1 + Pool::TIMER_KINDS;
+    /// Tag kinds that belong to one handler: its pause, and its pools'.
+    pub(super) const TIMER_KINDS: u32 = 1 + 2 * Pool::TIMER_KINDS;
 
     pub(super) fn new(options: Arc<HmsOptions>) -> Handler<W> {
+        let secondary = PoolOptions {
+            size: if options.has_transactions { SECONDARY_SIZE } else { 0 },
+            base_kind: options.pool.base_kind + Pool::TIMER_KINDS,
+            ..options.pool.clone()
+        };
         Handler {
-            pool: Pool::new(options.pool.clone()),
+            pools: [options.pool.clone(), secondary].map(Pool::new),
             options,
             workers: OrdMap::new(),
+            stuck: OrdSet::new(),
             last: 0,
             answered: VecDeque::new(),
         }
     }
 
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
-        self.pool.start(ctx);
+        self.pools.iter_mut().for_each(|pool| pool.start(ctx));
     }
 
     /// Whether it has reached the database at the first attempt; none: that is under way.
     pub(super) const fn has_started(&self) -> Option<bool> {
-        self.pool.has_started()
+        self.pools[PRIMARY].has_started()
     }
 
     /// Who hears what.
@@ -130,7 +165,13 @@ impl<W> Handler<W> {
         self.answered.pop_front()
     }
 
-    pub(super) fn call(&mut self, whom: W, request: HmsRequest, ctx: &mut Ctx<'_>) {
+    pub(super) fn call(
+        &mut self,
+        whom: W,
+        session: Session,
+        request: HmsRequest,
+        ctx: &mut Ctx<'_>,
+    ) {
         ctx.work(self.options.call_work);
         if request == HmsRequest::SetUgi {
             return self.answered.push_back((whom, HmsResponse::Done));
@@ -139,9 +180,12 @@ impl<W> Handler<W> {
         let ticket = Ticket(self.last);
         let worker = Worker {
             whom,
+            session,
             request,
             failures: 0,
             database: None,
+            pool: PRIMARY,
+            trips: &[],
             asked: Statement::Ping,
             looks_again: false,
             then: None,
@@ -150,12 +194,28 @@ impl<W> Handler<W> {
             answer: None,
         };
         self.workers.insert(ticket, worker);
-        self.pool.borrow(ticket, ctx);
+        self.attempt(ticket, ctx);
+    }
+
+    /// The call from its beginning.
+    fn attempt(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        [worker.trips, _] = self.options.trips(worker.request).unwrap_or_default();
+        self.borrow(ticket, ctx);
+    }
+
+    fn borrow(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        worker.pool = worker.trips.first().map_or(PRIMARY, |trip| trip.pool);
+        match self.stuck.contains(&worker.session) && self.options.trips(worker.request).is_some() {
+            true => self.fails(ticket, ctx),
+            false => self.pools[worker.pool].borrow(ticket, ctx),
+        }
     }
 
     /// Threads that have waited for a connection go on. Whether one did.
     pub(super) fn goes_on(&mut self, ctx: &mut Ctx<'_>) -> bool {
-        match self.pool.told() {
+        match self.pools.iter_mut().find_map(Pool::told) {
             Some(Lent::Connection(ticket, conn)) => self.begin(ticket, conn, ctx),
             Some(Lent::Broken(ticket) | Lent::Silent(ticket) | Lent::Nothing(ticket)) => {
                 self.fails(ticket, ctx);
@@ -172,11 +232,14 @@ impl<W> Handler<W> {
         event: ConnEvent,
         ctx: &mut Ctx<'_>,
     ) -> bool {
-        if self.pool.on_connection(conn, event, ctx) {
+        if self.pools.iter_mut().any(|pool| pool.on_connection(conn, event, ctx)) {
             return true;
         }
         let mut workers = self.workers.iter();
         let Some((ticket, _)) = workers.find(|(_, worker)| worker.database == Some(conn)) else {
+            if matches!(event, ConnEvent::Closed | ConnEvent::Reset | ConnEvent::TimedOut) {
+                self.stuck.remove(&Some(conn));
+            }
             return false;
         };
         self.on_database(*ticket, event, ctx);
@@ -185,25 +248,42 @@ impl<W> Handler<W> {
 
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         if tag.kind == self.options.base_kind {
-            self.pool.borrow(Ticket(tag.arg), ctx);
+            self.attempt(Ticket(tag.arg), ctx);
         } else {
-            self.pool.on_timer(tag, ctx);
+            self.pools.iter_mut().any(|pool| pool.on_timer(tag, ctx));
         }
     }
 
     pub(super) fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind == self.options.base_kind {
             true => Some("metastore handler retry interval"),
-            false => self.pool.tag_name(tag),
+            false => self.pools.iter().find_map(|pool| pool.tag_name(tag)),
         }
     }
 
     fn begin(&mut self, ticket: Ticket, conn: Conn, ctx: &mut Ctx<'_>) {
-        let Some(worker) = self.workers.get_mut(&ticket) else {
-            return self.pool.give_back(conn, ctx);
+        self.workers.get_mut(&ticket).expect("it has waited").database = Some(conn);
+        self.next_trip(ticket, ctx);
+    }
+
+    /// Behind the last one the transaction begins, or the call ends.
+    fn next_trip(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        if let [Trip { statement: Statement::Set, .. }, rest @ ..] = worker.trips
+            && !self.options.sends_resets
+        {
+            worker.trips = rest;
+        }
+        let next = match worker.trips.first() {
+            Some(trip) if trip.pool != worker.pool => {
+                let database = worker.database.take().expect("it has just been answered");
+                self.pools[worker.pool].give_back(database, ctx);
+                return self.borrow(ticket, ctx);
+            }
+            Some(trip) => Next::Ask(trip.statement, trip.count),
+            None if worker.answer.is_some() => return self.end(ticket, ctx),
+            None => script::begin(worker.request),
         };
-        worker.database = Some(conn);
-        let next = script::begin(worker.request);
         self.go_on(ticket, next, ctx);
     }
 
@@ -216,10 +296,14 @@ impl<W> Handler<W> {
         };
         let Packet::Reply(reply) = ctx.take::<MySql>(slot) else { return };
         let worker = self.workers.get_mut(&ticket).expect("it asked");
+        if let [_, rest @ ..] = worker.trips {
+            (worker.trips, worker.looks_again) = (rest, false);
+            return self.next_trip(ticket, ctx);
+        }
         if worker.answer.is_some() {
             return match matches!(reply, Reply::Failed(_)) {
                 true => self.go_on(ticket, Next::Fail, ctx),
-                false => self.end(ticket, ctx),
+                false => self.on_transaction_ended(ticket, ctx),
             };
         }
         if let Some(then) = worker.then.take() {
@@ -256,7 +340,7 @@ impl<W> Handler<W> {
             }
             Next::Fail => {
                 if let Some(database) = worker.database.take() {
-                    self.pool.roll_back(database, ctx);
+                    self.pools[worker.pool].roll_back(database, ctx);
                 }
                 return self.fails(ticket, ctx);
             }
@@ -264,43 +348,69 @@ impl<W> Handler<W> {
         worker.asked = statement;
         worker.event = script::number_in(statement).or(worker.event);
         if let Some(database) = worker.database {
-            self.pool.ask(database, (statement, count), ctx);
+            self.pools[worker.pool].ask(database, (statement, count), ctx);
         }
     }
 
-    /// The transaction has ended, and with it the call.
-    fn end(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.remove(&ticket).expect("it was at work");
-        if let Some(database) = worker.database {
-            self.pool.give_back(database, ctx);
-        }
+    fn on_transaction_ended(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+        let worker = self.workers.get_mut(&ticket).expect("it is at work");
         if let (Some(HmsResponse::Done), Some(number)) = (&worker.answer, worker.event) {
             let resource = self.options.events;
             ctx.note(Fact::Issued { resource, among: 0, number });
+        }
+        worker.trips = match self.options.trips(worker.request) {
+            Some(_) if worker.asked == Statement::Rollback => &[RESET],
+            Some([_, behind]) => behind,
+            None => &[],
+        };
+        self.next_trip(ticket, ctx);
+    }
+
+    fn end(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+        let worker = self.workers.remove(&ticket).expect("it was at work");
+        if let Some(database) = worker.database {
+            self.pools[worker.pool].give_back(database, ctx);
         }
         let answer = worker.answer.unwrap_or(HmsResponse::MetaException);
         self.answered.push_back((worker.whom, answer));
     }
 
-    /// `RetryingHMSHandler`: all again, with whichever connection; at last `MetaException`.
-    ///
-    /// But a new table's database is looked for first, by SQL and then at once by JDO
-    /// (`GetHelper`). If neither gets a connection that works there is none: the call is refused.
+    /// Its connection is lost, or it has got none.
     fn fails(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let Some(worker) = self.workers.get_mut(&ticket) else { return };
         (worker.answer, worker.written, worker.event) = (None, None, None);
         worker.then = None;
         if let Some(database) = worker.database.take() {
-            self.pool.evict(database, ctx);
+            self.pools[worker.pool].evict(database, ctx);
         }
-        let asked = std::mem::replace(&mut worker.asked, Statement::Ping);
-        if asked == Statement::Ping && matches!(worker.request, HmsRequest::CreateTable(..)) {
-            if !std::mem::replace(&mut worker.looks_again, true) {
-                return self.pool.borrow(ticket, ctx);
+        match worker.trips.first().map_or(Loss::Repeats, |trip| trip.loss) {
+            Loss::FallsBack if !worker.looks_again => {
+                worker.looks_again = true;
+                self.borrow(ticket, ctx);
             }
-            worker.answer = Some(HmsResponse::InvalidObject);
-            return self.end(ticket, ctx);
+            Loss::FallsBack | Loss::NoDatabase => {
+                if let HmsRequest::CreateTable(..) = worker.request {
+                    worker.answer = Some(HmsResponse::InvalidObject);
+                    return self.end(ticket, ctx);
+                }
+                // Other calls do without, and begin their next transaction.
+                let behind = worker.trips.splitn(2, |trip| *trip == RESET).nth(1);
+                worker.trips = behind.unwrap_or_default();
+                self.borrow(ticket, ctx);
+            }
+            Loss::Fails => self.end(ticket, ctx),
+            Loss::Sticks if self.options.sessions_stick => {
+                self.stuck.insert(worker.session);
+                ctx.note(Fact::Noted { name: STUCK.note(), fields: [0; 4] });
+                self.repeat(ticket, ctx);
+            }
+            Loss::Sticks | Loss::Repeats => self.repeat(ticket, ctx),
         }
+    }
+
+    /// `RetryingHMSHandler`: all again, with whichever connection; at last `MetaException`.
+    fn repeat(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+        let worker = self.workers.get_mut(&ticket).expect("it is at work");
         worker.looks_again = false;
         worker.failures += 1;
         if worker.failures <= self.options.retry_attempts {

@@ -10,6 +10,8 @@ use crate::engine::time::SimDuration;
 
 /// Stock values of Hive 4.0.1.
 pub const HIVE_4_0: Profile = Profile("hive-4.0");
+/// The same, but no session keeps a dead connection (docs/FINDINGS.md); there is no such release.
+pub const HIVE_4_0_MENDED: Profile = Profile("hive-4.0-mended");
 
 const fn s(s: u64) -> SimDuration {
     SimDuration::from_secs(s)
@@ -60,6 +62,15 @@ key_table! {
         zero: Unlimited,
         stock: &[(HIVE_4_0, s(600))],
         sweep: (s(5), s(3_600)),
+        mechanism: "hms/client",
+    }
+    /// At which age a client replaces its connection, before its next call; seconds. 0: never.
+    CLIENT_SOCKET_LIFETIME: SimDuration {
+        name: "metastore.client.socket.lifetime",
+        deprecated: &["hive.metastore.client.socket.lifetime"],
+        unit: Secs,
+        stock: &[(HIVE_4_0, s(0))],
+        sweep: (s(10), s(3_600)),
         mechanism: "hms/client",
     }
     /// How long a client waits for a connect; seconds. 0 is no limit.

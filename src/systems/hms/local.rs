@@ -35,7 +35,7 @@ impl TableCalls for LocalMetastore {
         if !std::mem::replace(&mut self.is_started, true) {
             self.handler.start(ctx);
         }
-        self.handler.call((), request, ctx);
+        self.handler.call((), None, request, ctx);
         while self.handler.goes_on(ctx) {}
     }
 

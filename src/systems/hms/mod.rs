@@ -18,6 +18,7 @@ mod housekeeping;
 mod inserts;
 pub mod keys;
 mod local;
+mod object_store;
 mod repl;
 mod script;
 mod server;

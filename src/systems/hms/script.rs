@@ -4,7 +4,7 @@
 //! Never here: connections, repetitions.
 //! Modelled on: Hive 4.0.1 `HMSHandler.create_table_core`, `ObjectStore`,
 //! `DbNotificationListener.addNotificationLog`: one row is locked by every change of any Metastore.
-//! Left out: partitions, statistics, privileges; each statement here stands for several.
+//! Left out: statistics, privileges; each statement here stands for several.
 
 use std::collections::VecDeque;
 
@@ -17,6 +17,10 @@ use crate::clients::metastore::wire::PAGE;
 const TBLS: u16 = 1;
 const NOTIFICATION_SEQUENCE: u16 = 2;
 const NOTIFICATION_LOG: u16 = 3;
+
+/// Of `DBS` and `SKEWED_COL_NAMES`: read, and never written.
+pub(super) const DATABASE: Row = Row { table: 20, id: 0 };
+pub(super) const SKEWED_COLUMNS: Row = Row { table: 21, id: 0 };
 
 /// The one row that orders all changes.
 const SEQUENCE: Row = Row { table: NOTIFICATION_SEQUENCE, id: 0 };
@@ -60,9 +64,11 @@ fn table_of(id: u64) -> TableName {
 /// The first statement.
 pub(super) const fn begin(request: HmsRequest) -> Next {
     match request {
-        HmsRequest::CreateTable(name, _) => Next::Ask(Statement::Read(row_of(name)), 6),
+        HmsRequest::CreateTable(name, _) | HmsRequest::AddPartition(name, _) => {
+            Next::Ask(Statement::Read(row_of(name)), 2)
+        }
         HmsRequest::AlterTable(name, _) | HmsRequest::GetTable(name) => {
-            Next::Ask(Statement::Read(row_of(name)), 8)
+            Next::Ask(Statement::Read(row_of(name)), 18)
         }
         HmsRequest::SetUgi => Next::Answer(HmsResponse::Done, Statement::Rollback),
         HmsRequest::GetTables(from) | HmsRequest::GetAllTables(from) => {
@@ -105,6 +111,15 @@ pub(super) fn go_on((request, rules): (HmsRequest, Rules), asked: Statement, rep
         (HmsRequest::CreateTable(name, content), reply) => {
             change((name, content, true), rules, asked, reply)
         }
+        (HmsRequest::AddPartition(name, content), reply) => {
+            match change((name, content, true), rules, asked, reply) {
+                Next::Answer(HmsResponse::AlreadyExists, end) => {
+                    Next::Answer(HmsResponse::Done, end)
+                }
+                Next::Ask(statement, _) => Next::Ask(statement, 1), // `object_store` has the others
+                next @ (Next::Answer(..) | Next::Change(..) | Next::Fail) => next,
+            }
+        }
         (HmsRequest::AlterTable(name, content), reply) => {
             change((name, content, false), rules, asked, reply)
         }
@@ -138,7 +153,7 @@ fn change(
             refuse(HmsResponse::AlreadyExists)
         }
         (Statement::Read(_), Reply::Found(None)) if is_new => {
-            Next::Ask(Statement::Insert(row_of(name), content), 12)
+            Next::Ask(Statement::Insert(row_of(name), content), 11)
         }
         (Statement::Read(_), Reply::Found(None)) if name.database < TableName::STOCK => {
             refuse(HmsResponse::NoSuchObject)

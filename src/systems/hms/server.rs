@@ -111,11 +111,11 @@ impl Metastore {
                 ctx.discard(slot); // of a database or a NameNode that was given up
             } else if let HmsMessage::Call(number, request) = ctx.take::<ThriftHiveMetastore>(slot)
             {
-                match (self.warehouse.as_mut(), request) {
-                    (Some(warehouse), HmsRequest::CreateTable(..)) => {
+                match (self.warehouse.as_mut(), request.makes()) {
+                    (Some(warehouse), Some(_)) => {
                         warehouse.mkdirs((conn, number, request), ctx);
                     }
-                    _ => handler.call(Caller::Client(conn, number), request, ctx),
+                    _ => handler.call(Caller::Client(conn, number), Some(conn), request, ctx),
                 }
             }
         }
@@ -128,7 +128,7 @@ impl Metastore {
         };
         while let Some(((conn, number, request), has_directory)) = warehouse.ended(ctx) {
             if has_directory {
-                handler.call(Caller::Client(conn, number), request, ctx);
+                handler.call(Caller::Client(conn, number), Some(conn), request, ctx);
             } else {
                 let refusal = HmsMessage::Reply(number, HmsResponse::MetaException);
                 ctx.send::<ThriftHiveMetastore>(conn, refusal);
@@ -139,7 +139,7 @@ impl Metastore {
     /// What it asks itself for.
     fn call(&mut self, call: Option<(Duty, TxnRequest)>, ctx: &mut Ctx<'_>) {
         if let (Some((duty, request)), Some(handler)) = (call, &mut self.handler) {
-            handler.call(Caller::Itself(duty), HmsRequest::Txn(request), ctx);
+            handler.call(Caller::Itself(duty), None, HmsRequest::Txn(request), ctx);
         }
     }
 

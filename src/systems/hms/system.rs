@@ -7,10 +7,10 @@
 use super::bugs::{BUGS, Rules};
 use super::clients;
 use super::compactor::{self, Compactor};
-use super::handler::HmsOptions;
+use super::handler::{self, HmsOptions};
 use super::housekeeping::{self, Election, HouseOptions, Initiator};
 use super::inserts;
-use super::keys::{self, HIVE_4_0};
+use super::keys::{self, HIVE_4_0, HIVE_4_0_MENDED};
 use super::repl::{self, HiveRepl};
 use super::server::{HANDLER, HOUSE, Metastore};
 use super::warehouse::Warehouse;
@@ -73,7 +73,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The Metastore.
 pub const SYSTEM: System = System {
     name: "hms",
-    model_version: 9,
+    model_version: 10,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -95,8 +95,8 @@ pub const SYSTEM: System = System {
     sections: &[KeySection {
         name: "hive",
         family: "hive",
-        profiles: &[HIVE_4_0],
-        mended: &[],
+        profiles: &[HIVE_4_0, HIVE_4_0_MENDED],
+        mended: &[(HIVE_4_0, HIVE_4_0_MENDED)],
         keys: keys::ALL,
     }],
     services: &[&clients::SERVICES],
@@ -105,7 +105,7 @@ pub const SYSTEM: System = System {
     marks: &[&[inserts::LOCKED]],
     notes: &[
         &clients::NOTES,
-        &[housekeeping::LEADS, compactor::BEGINS],
+        &[housekeeping::LEADS, compactor::BEGINS, handler::STUCK],
         &[repl::LOADED, repl::STUCK, repl::BOOTSTRAP, repl::FAILED],
     ],
     selectors: &[&[

@@ -249,7 +249,7 @@ impl Impalad {
     }
 
     fn ask_catalogd(&mut self, whom: For, request: HmsRequest, ctx: &mut Ctx<'_>) {
-        let is_change = matches!(request, HmsRequest::CreateTable(..));
+        let is_change = request.makes().is_some();
         let message = CatalogMessage::ExecDdl(request, self.is_synced && is_change);
         self.calls.call(whom, message, self.subscriber.catalogd(), ctx);
     }
@@ -297,9 +297,8 @@ impl Impalad {
             return ctx.send::<ImpalaHiveServer2>(client, Sql::Failed(number));
         };
         if let Some(catalog) = &mut self.catalog {
-            let made = if let CatalogMessage::ExecDdl(HmsRequest::CreateTable(name, _), _) = message
-            {
-                Some(*name)
+            let made = if let CatalogMessage::ExecDdl(request, _) = message {
+                request.makes()
             } else {
                 None
             };
@@ -341,7 +340,7 @@ impl Impalad {
                     self.executor.on_written((query, is_well), links, ctx);
                 }
                 Done::Inserted(insert) => {
-                    let partition = HmsRequest::CreateTable(insert.name, insert.content);
+                    let partition = HmsRequest::AddPartition(insert.name, insert.content);
                     self.ask_catalogd(For::Insert(insert.asked), partition, ctx);
                 }
             }

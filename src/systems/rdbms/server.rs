@@ -433,7 +433,7 @@ impl Node {
             ctx.note(Fact::RoleServed { resource, term, position: Position(self.last) });
         }
         let reply = match statement {
-            Statement::Ping => Reply::Done,
+            Statement::Ping | Statement::Set => Reply::Done,
             Statement::Status => {
                 let standbys = self.postgres.iter().flat_map(|it| it.standbys.streaming());
                 Reply::Status(Status {

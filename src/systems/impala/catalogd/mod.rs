@@ -339,7 +339,7 @@ impl Catalogd {
             return ctx.send::<CatalogService>(conn, CatalogMessage::Failed);
         };
         let topic = &mut self.subscriber.topic;
-        if let (HmsRequest::CreateTable(name, _), HmsResponse::Done) = (request, &response) {
+        if let (Some(name), HmsResponse::Done) = (request.makes(), &response) {
             self.metadata.make(name, topic, version(ctx));
             self.made_meanwhile.extend(self.listing.is_some().then_some(name));
         }

@@ -1,0 +1,82 @@
+//! Metastore: a connection to the database is lost at each statement of a call.
+//!
+//! Here: what its client sees, beside what a client of Hive 4.0.1 saw.
+//! Never here: how long anything takes (`fidelity`).
+//! Modelled on: docs/findings/stuck-session.sh.
+
+use crate::runs::Case;
+
+/// What a client sees who makes tables and reads them back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Seen {
+    Nothing,
+    OneFailure,
+    OnlyFailures,
+}
+
+/// Of a create and a read, their answers too. At this pace no pool tests a connection.
+const MESSAGES: u32 = 2 * 29;
+
+/// For each message in turn; equal neighbours are one, as a message stands for several statements.
+fn simulated(more: &[&str]) -> Vec<Seen> {
+    let seen = |nth| {
+        let fault = format!(
+            "fault=[{{ kind = 'message-lost', target = 'hms1', from = 'db1', message = 'any', \
+             nth = {nth}, at = '0s' }}]"
+        );
+        let sets = [
+            &fault,
+            "topology.roles={ database = 1, metastore = 1 }",
+            "workload=[{ service = 'hms-ddl', clients = 1, pace = '400ms' }]",
+            "run.horizon=90s",
+        ];
+        let case = Case::load("metastore/base", &[&sets, more].concat()).expect("a case");
+        let record = case.run(0);
+        assert!(record.faults[0].at.is_some(), "message {nth} never came");
+        match record.services[0].measure.failed {
+            0 => Seen::Nothing,
+            1 => Seen::OneFailure,
+            _ => Seen::OnlyFailures,
+        }
+    };
+    let mut all = Vec::from_iter((1..MESSAGES).step_by(2).map(seen));
+    all.dedup();
+    all
+}
+
+#[test]
+fn a_lost_connection_does_at_each_statement_what_it_did_to_a_real_metastore() {
+    const COMMIT: usize = 55;
+    let lines = include_str!("../data/fidelity/cut-statements.tsv").lines();
+    let seen = |(line, nth): (&str, usize)| match Vec::from_iter(line.split('\t'))[3..5] {
+        ["ok", "ok"] => Seen::Nothing,
+        // The table was made; the script had cut a connection of the second pool too.
+        ["AlreadyExistsException", "ok"] if nth < COMMIT => Seen::Nothing,
+        [_, "ok"] => Seen::OneFailure,
+        _ => Seen::OnlyFailures,
+    };
+    let lines = lines.filter(|line| line.starts_with("create_table") || line.starts_with("get"));
+    let mut real = Vec::from_iter(lines.zip(1..).map(seen));
+    real.dedup();
+    assert_eq!(simulated(&[]), real);
+}
+
+#[test]
+fn no_session_of_the_mended_profile_is_stuck() {
+    assert!(!simulated(&["config.hive.profile=hive-4.0-mended"]).contains(&Seen::OnlyFailures));
+}
+
+/// The look for its database gets over a broken connection; the read behind its commit does not.
+/// Real clients heard so after 2.1 to 2.5 s, in four of nine such failovers.
+#[test]
+fn behind_a_quick_failover_a_new_table_is_said_to_exist_already() {
+    let faults = "fault=[{ kind = 'kill', target = 'db1', at = '0s', until = 'never' }, \
+        { kind = 'admin', command = 'database-promote', arguments = ['db2'], at = '1ms' }]";
+    let case = Case::load("metastore/base", &[faults, "workload.0.clients=1"]).expect("a case");
+    let is_told_so = |seed: &u64| {
+        let measure = &case.run(*seed).services[0].measure;
+        measure.failed == 1 && (2_000..3_000).contains(&measure.rto.span().as_millis())
+    };
+    let told = (0..10).filter(is_told_so).count();
+    assert!(5 <= told, "{told} of 10");
+}
