@@ -77,6 +77,14 @@ kind = "kill"
 target = "db1"
 at = "2s"
 for = "70s"
+
+# A create that gets no connection is refused; one that loses it here is repeated.
+[[fault]]
+kind = "message-lost"
+target = "db1"
+message = "MySql.insert"
+nth = 1
+at = "90s"
 "#,
         ..KILLED
     },
