@@ -4,12 +4,13 @@
 //! Never here: a second way to run anything: a finding is a scenario.
 //! Modelled on: TigerBeetle's CFO; etcd's table of reproductions, which nobody could re-run.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::ci::{CiArgs, RUNS_TO_ITS_END, aborted};
 use super::common::{SetArgs, complain, print, read_scenario, replay_of};
-use super::files::read_json;
+use super::files::{Disk, read_json};
 use super::fuzz::Moved;
 use super::which::WhichRun;
 use super::{Failure, Outcome, compare, fuzz};
@@ -19,7 +20,10 @@ use crate::oracle::{Gap, PROPERTIES};
 use crate::report::run_json::hex;
 use crate::report::told::Told;
 use crate::runner::{Record, Watch};
+use crate::scenario::complaint::Sources;
 use crate::scenario::model::{Expect, ExpectedVerdict, Finding, Scenario};
+use crate::scenario::source::read_tree;
+use crate::scenario::tree::Value;
 use crate::scenario::{Vocabulary, written};
 use crate::systems::Registry;
 
@@ -52,7 +56,10 @@ pub(super) fn judge(path: &str, runs: u64, ci: &CiArgs, registry: &Registry) -> 
         false => vec![PathBuf::from(path)],
     };
     let words = Vocabulary::of(registry);
-    let read = files.iter().map(|file| Ok((file, read(&file.to_string_lossy(), &words)?)));
+    let parts = parts_among(&files);
+    let wholes =
+        files.iter().filter(|file| !file.canonicalize().is_ok_and(|it| parts.contains(&it)));
+    let read = wholes.map(|file| Ok((file, read(&file.to_string_lossy(), &words)?)));
     let mut read: Vec<_> = read.collect::<Result<_, _>>()?; // a wrong one is told before any is run
     // The others are there to be included.
     let is_other = |one: &Scenario| one.finding.is_none() && one.expect == Expect::default();
@@ -105,6 +112,26 @@ fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     }
     found.sort();
     Ok(found)
+}
+
+/// Files that expect nothing and that another one includes: they need be no scenario by themselves.
+fn parts_among(files: &[PathBuf]) -> BTreeSet<PathBuf> {
+    let (mut included, mut silent) = (BTreeSet::new(), BTreeSet::new());
+    for file in files {
+        let mut sources = Sources::default();
+        // What is wrong with it, its reader says.
+        let Ok(root) = read_tree(&file.to_string_lossy(), &[], &Disk, &mut sources) else {
+            continue;
+        };
+        included
+            .extend((1..sources.len()).flat_map(|nth| Path::new(sources.name(nth)).canonicalize()));
+        if let Value::Table(table) = &root.value
+            && !["expect", "finding"].iter().any(|field| table.contains_key(*field))
+        {
+            silent.extend(file.canonicalize());
+        }
+    }
+    &included & &silent
 }
 
 /// A scenario; if it is a finding, then of a property that there is.

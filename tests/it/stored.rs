@@ -54,6 +54,18 @@ fn bounds_do_not_hold_of_what_never_ended_or_never_began() {
 }
 
 #[test]
+fn a_folder_may_have_parts_of_scenarios_if_somebody_includes_them() {
+    let folder = Folder::new();
+    folder.file("writer.toml", WRITER);
+    let statuses = ["include = 'writer.toml'\n", ""].map(|include| {
+        folder
+            .file("a.toml", &format!("{include}{ENSEMBLE}[expect]\nseeds = 1\nverdict = 'passed'"));
+        outcome(&["replay", &folder.path("").to_string_lossy()]).2
+    });
+    assert_eq!(statuses, [0, 2]);
+}
+
+#[test]
 fn a_finding_is_not_mended_by_taking_its_clients_away() {
     let folder = Folder::new();
     let finding = "[finding]\nproperty = 'service/returns-after-heal'\nseed = 0";
