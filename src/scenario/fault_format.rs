@@ -115,7 +115,7 @@ pub(super) const FAULT: &[Field] = &[
     Field::may(
         "message",
         Shape::Name(Names::Message),
-        "message-late, message-lost: which kind, or any",
+        "message-late, message-lost: which kind; or any, of requests and replies alike",
     ),
     Field::may(
         "part",
