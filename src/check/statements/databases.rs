@@ -1,6 +1,6 @@
 //! Databases: what the Metastores' database loses, and how long it is waited for.
 //!
-//! Here: rules over replication, promotion, groups, backups and the driver's time-out.
+//! Here: rules over replication, promotion, groups, backups, and connections that are lost.
 //! Never here: who stands before the servers (`doors`).
 //! Modelled on: MariaDB's and MySQL's replication; Orchestrator `recoverDeadMaster`.
 
@@ -62,6 +62,13 @@ pub(super) const NO_BACKUP: Rule = Rule {
     title: "replicas of a database, and nobody who takes backups",
     because: "replicas copy a mistake at once; the way back from it, or from the loss of all \
               disks, is a base backup and the archived log",
+};
+pub(super) const SESSIONS_STICK: Rule = Rule {
+    id: "statements/sessions-stay-broken",
+    severity: Severity::Note,
+    title: "a session that has lost its database may fail until its client is restarted",
+    because: "in Hive 4.0.1 a connection that breaks while the pool takes it back stays with its \
+              Thrift session, and no client leaves a Metastore that answers, be it with errors",
 };
 
 /// A replica's host may pause for so long and be none the worse.
@@ -239,6 +246,39 @@ pub(super) fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
     let drill = drill.set(busy.to_string());
     let advice = vec![format!("config.hive.{DATABASE_URL}={}", quoted(instead))];
     Some(finding.shown_by(drill.advice(advice)))
+}
+
+/// Measured over MariaDB: PostgreSQL's driver does not send what is lost here.
+pub(super) fn sessions_stick(design: &Design<'_>) -> Option<Finding> {
+    const LIFETIME: &str = "metastore.client.socket.lifetime";
+    const SOUND_LIFETIME: &str = "120s";
+    let metastore = design.of_role("metastore").next()?;
+    let (url, lifetime) =
+        (design.reads(metastore, DATABASE_URL), design.reads(metastore, LIFETIME));
+    let is_mysql = match design.written(&url) {
+        Some(_) => ["jdbc:mysql:", "jdbc:mariadb:"].iter().any(|it| url.text.starts_with(it)),
+        None if design.origin != Origin::Scenario => false,
+        None => design.of_role("database").any(|one| one.built_by == "database"),
+    };
+    let is_as_shipped = design.scenario.settings.config_of(metastore).profile().0 == "hive-4.0"
+        && design.reads(metastore, "metastore.rawstore.impl").text.ends_with(".ObjectStore");
+    let is_endless = lifetime.span.is_none_or(|span| span.is_zero() || span == SimDuration::MAX);
+    (is_mysql && is_as_shipped && is_endless).then(|| {
+        let lost = "{kind=\"message-lost\",target=\"database\",message=\"MySql.set\",\
+                    at=\"10s\",for=\"2s\"}";
+        let injury = "for 2 s connections to the database are reset just behind a commit";
+        let drill = Drill::new(injury, Load::Tables, &[lost.to_string()], Shows::SomeWait);
+        let finding = match design.written(&lifetime) {
+            Some(said) => Finding::about(&SESSIONS_STICK, Some(said)),
+            None => Finding::missing(&SESSIONS_STICK, design.written(&url)),
+        };
+        let finding = finding.says(
+            "When the database is restarted or replaced, a few in a hundred busy sessions fail \
+             all their calls from then on. Seen with Hive 4.0.1; other releases were not tried.",
+            format!("{} = {SOUND_LIFETIME}, in clients' files", design.name_of(&lifetime)),
+        );
+        finding.shown_by(drill.advice(vec![format!("config.hive.{LIFETIME}={SOUND_LIFETIME}")]))
+    })
 }
 
 pub(super) fn relay_log_lost(design: &Design<'_>) -> Option<Finding> {

@@ -87,6 +87,7 @@ pub(super) const FAMILY: Family = Family {
         &databases::NO_BACKUP,
         &doors::RARE_CHECKS,
         &doors::DROPPED,
+        &databases::SESSIONS_STICK,
     ],
     find,
 };
@@ -151,6 +152,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found.extend(doors::name_kept(design));
     found.extend(databases::no_read_timeout(design));
     found.extend(databases::no_backup(design));
+    found.extend(databases::sessions_stick(design));
     if count("catalogd") == 1 {
         let injury = "the only catalogd's process is killed";
         let killed = [fault("kill", "active-catalogd", "10s", "never")];

@@ -193,6 +193,7 @@ pub(super) const CASES: &[(&str, Case)] = &[
         ),
     ),
     ("statements/database-waited-for-ever", Set(METASTORES, &[])),
+    ("statements/sessions-stay-broken", Set(METASTORES, &["config.hive.profile=hive-4.0"])),
     ("statements/no-redispatch", Set(METASTORES, &["topology.roles.metastore-proxy=1"])),
     ("statements/commits-do-not-wait", Set(METASTORES, &[])),
     (
