@@ -233,6 +233,11 @@ impl<'a> Ctx<'a> {
         self.core.process_at(conn.peer().end)
     }
 
+    /// The mean time there and back, as `TCP_INFO` tells it; losses and queues are not in it.
+    pub fn round_trip(&self, conn: Conn) -> SimDuration {
+        self.core.round_trip(conn.slot())
+    }
+
     /// Sends. A dead connection shows as an event, or has shown.
     #[inline(always)]
     pub fn send<I: Interface>(&mut self, conn: Conn, message: I::Message) {

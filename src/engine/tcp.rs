@@ -149,7 +149,7 @@ impl Core {
         self.lead(at);
         let Connection { processes: [_, process], port, .. } = self.conns[at];
         let lost = !self.has_path(at) || self.loses_handshake(at, attempt);
-        if lost || self.backlog_full(process, port) {
+        if lost || self.is_address_away(at) || self.backlog_full(process, port) {
             return match attempt {
                 SYN_AT_THAW => self.free_if_done(at),
                 attempt => self.retry_syn(at, attempt),

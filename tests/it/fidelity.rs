@@ -24,7 +24,7 @@ use crate::runs::Case;
 const RUNS: u64 = 12;
 
 /// Experiments by what they strike, so that no test is long.
-const GROUPS: [&[&str]; 16] = [
+const GROUPS: [&[&str]; 17] = [
     &["calm", "graceful", "nn-kill", "nn-cut-from-jn"],
     &["nn-stop", "nn-host-poweroff"],
     &["nn-cut-from-zk", "nn-cut-from-servers", "zkfc-stop", "freeze-6s"],
@@ -66,6 +66,7 @@ const GROUPS: [&[&str]; 16] = [
         "patient-jn-majority-stop",
     ],
     &["zk2-follower-kill", "zk2-follower-poweroff", "zk2-leader-kill", "zk2-cut"],
+    &["db-moved-160ms", "db-moved-800ms"],
 ];
 
 /// Rows that disagree, and whose reason docs/FIDELITY.md or docs/fidelity/ states: an experiment,
@@ -79,6 +80,10 @@ const KNOWN: [(&str, &str); 4] = [
 
 /// Holds measurements against their scenarios.
 fn agree(stems: &[&str]) {
+    agree_in(RUNS, stems);
+}
+
+fn agree_in(runs: u64, stems: &[&str]) {
     let words = Vocabulary::of(&Registry::builtin());
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/fidelity");
     let cases: Vec<Case> = stems
@@ -96,7 +101,7 @@ fn agree(stems: &[&str]) {
         asked: Asked::default(),
         every: None,
     };
-    let plan = Plan { cells: cases.iter().map(cell).collect(), root: 0, runs: RUNS };
+    let plan = Plan { cells: cases.iter().map(cell).collect(), root: 0, runs };
     let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
     let simulated =
         compare(plan, Part::WHOLE, &pool, |cell, seed| cases[cell].run(seed)).expect("no panic");
@@ -192,6 +197,13 @@ fn metastores_are_given_up_when_they_were() {
 #[test]
 fn databases_come_back_and_lose_as_they_did() {
     agree(GROUPS[12]);
+}
+
+/// Sixty real runs each: the simulated range has to be that of more.
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn pools_follow_an_address_when_they_did() {
+    agree_in(1_000, GROUPS[16]);
 }
 
 #[test]

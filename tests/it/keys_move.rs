@@ -270,7 +270,10 @@ const WHERE: &[(&str, &[&str])] = &[
             "metastore.hmshandler.retry.interval",
         ],
     ),
-    ("database-fenced", &["hikaricp.maxLifetime", "javax.jdo.option.ConnectionURL"]),
+    (
+        "database-fenced",
+        &["hadr.database.address-move", "hikaricp.maxLifetime", "javax.jdo.option.ConnectionURL"],
+    ),
     (
         "replica-silent",
         &[

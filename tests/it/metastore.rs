@@ -1,8 +1,11 @@
-//! Metastore: a connection to the database is lost at each statement of a call.
+//! Metastore: a connection to the database is lost or slow at each statement of a call.
 //!
 //! Here: what its client sees, beside what a client of Hive 4.0.1 saw.
-//! Never here: how long anything takes (`fidelity`).
+//! Never here: distributions (`fidelity`).
 //! Modelled on: docs/findings/stuck-session.sh.
+
+use hadr::oracle::Gap;
+use hadr::runner::record::Rto;
 
 use crate::runs::Case;
 
@@ -58,12 +61,24 @@ fn a_lost_connection_does_at_each_statement_what_it_did_to_a_real_metastore() {
     let lines = lines.filter(|line| line.starts_with("create_table") || line.starts_with("get"));
     let mut real = Vec::from_iter(lines.zip(1..).map(seen));
     real.dedup();
-    assert_eq!(simulated(&[]), real);
+    assert_eq!(simulated(&["config.hive.profile=hive-4.0"]), real);
 }
 
 #[test]
 fn no_session_of_the_mended_profile_is_stuck() {
     assert!(!simulated(&["config.hive.profile=hive-4.0-mended"]).contains(&Seen::OnlyFailures));
+}
+
+#[test]
+fn what_a_stuck_session_has_written_is_audited_all_the_same() {
+    for metastores in ["topology.roles.metastore=2", "topology.roles.metastore=0"] {
+        let sets =
+            [metastores, "config.hive.metastore.client.socket.lifetime=0", "run.horizon=90s"];
+        let case = Case::load("metastore/a-session-keeps-a-dead-connection", &sets);
+        let record = case.expect("a case").run(0);
+        assert!(matches!(record.services[0].measure.rto, Rto::LongerThan(_)));
+        assert!(!record.gaps.iter().any(|gap| matches!(gap, Gap::AuditIncomplete { .. })));
+    }
 }
 
 /// The look for its database gets over a broken connection; the read behind its commit does not.
@@ -79,4 +94,36 @@ fn behind_a_quick_failover_a_new_table_is_said_to_exist_already() {
     };
     let told = (0..10).filter(is_told_so).count();
     assert!(5 <= told, "{told} of 10");
+}
+
+/// The longest silence of a lone client, in ms.
+fn silence_ms(sets: &[&str]) -> u64 {
+    let sets = [&["workload.0.clients=1"], sets].concat();
+    let record = Case::load("metastore/base", &sets).expect("a case").run(0);
+    record.services[0].measure.silences[0].as_millis()
+}
+
+#[test]
+fn a_far_database_costs_a_round_trip_for_each_statement_of_a_real_metastore() {
+    /// The three statements of the event, and each pool's test of its connection.
+    const UNSEEN: u64 = 5;
+    let lines = include_str!("../data/fidelity/cut-statements.tsv").lines();
+    let real = lines.filter(|line| line.starts_with("create_table") || line.starts_with("get"));
+    let [near, far] = [50, 100].map(|ms| {
+        let fault = format!(
+            "fault=[{{ kind = 'delay', target = 'db1', by = '{ms}ms', at = '0s', for = '60s' }}]"
+        );
+        silence_ms(&[&fault])
+    });
+    assert_eq!((far - near + 50) / 100, real.count() as u64 + UNSEEN);
+}
+
+/// Its pool asks after 1.2 and 2.0 s, counted from its next call.
+#[test]
+fn who_connects_while_the_address_moves_waits_for_the_next_syn() {
+    let faults = "fault=[{ kind = 'kill', target = 'db1', at = '0s', until = 'never' }, \
+        { kind = 'admin', command = 'database-promote', arguments = ['db2'], at = '1900ms' }]";
+    let [at_once, slowly] = [0, 500]
+        .map(|ms| silence_ms(&[faults, &format!("config.mysql.hadr.database.address-move={ms}")]));
+    assert!((at_once + 1_000).abs_diff(slowly) < 20, "{at_once} ms, {slowly} ms");
 }

@@ -38,6 +38,11 @@ const TEST: u32 = 1;
 const PATIENCE: u32 = 2;
 const READ: u32 = 3;
 
+/// Arguments of [`ADDER`].
+const SLEPT: u64 = 0;
+const UNANSWERED: u64 = 1;
+const LOGGED_IN: u64 = 2;
+
 /// What a pool is made with.
 #[derive(Clone, Debug)]
 pub struct PoolOptions {
@@ -47,7 +52,7 @@ pub struct PoolOptions {
     pub size: usize,
     /// `connectionTimeout`: how long somebody waits for a connection.
     pub patience: SimDuration,
-    /// Work of an attempt to connect that fails; the sleep before the next begins behind it.
+    /// Work of an attempt to connect; behind it comes the connection, or the sleep.
     pub attempt_work: SimDuration,
     /// `maxLifetime`: connections are replaced when they are so old, up to a fortieth sooner; zero:
     /// they are not.
@@ -79,7 +84,7 @@ pub enum Lent {
 #[derive(Clone, Copy, Debug)]
 enum Adder {
     Rests,
-    /// To the n-th server; it has not greeted yet.
+    /// To the n-th server; it has not logged in yet.
     Connects {
         conn: Conn,
         server: usize,
@@ -103,6 +108,8 @@ struct Entry {
 #[derive(Clone, Copy, Debug)]
 struct Waiting {
     ticket: Ticket,
+    /// What its thread has given back last.
+    last: Option<Conn>,
     limit: Timer,
     /// The connection that is tested for it.
     test: Option<(Entry, Timer)>,
@@ -122,16 +129,17 @@ struct InUse {
 /// A connection that nobody uses.
 #[derive(Clone, Copy, Debug)]
 struct Idle {
-    /// None: it has broken, which shows when somebody uses it.
-    entry: Option<Entry>,
+    entry: Entry,
     used: Monotonic,
+    /// Which shows when somebody uses it.
+    is_broken: bool,
 }
 
 /// The pool.
 #[derive(Clone, Debug)]
 pub struct Pool {
     options: PoolOptions,
-    idle: VecDeque<Idle>,
+    idle: Vec<Idle>,
     lent: Vec<InUse>,
     waiting: VecDeque<Waiting>,
     adder: Adder,
@@ -148,7 +156,7 @@ impl Pool {
     pub const fn new(options: PoolOptions) -> Pool {
         Pool {
             options,
-            idle: VecDeque::new(),
+            idle: Vec::new(),
             lent: Vec::new(),
             waiting: VecDeque::new(),
             adder: Adder::Rests,
@@ -180,10 +188,10 @@ impl Pool {
         Tag::with(self.options.base_kind + kind, arg)
     }
 
-    /// `getConnection`: [`Pool::told`] says how it ends.
-    pub fn borrow(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+    /// `getConnection` of a thread that has had `last` before: [`Pool::told`] says how it ends.
+    pub fn borrow(&mut self, ticket: Ticket, last: Option<Conn>, ctx: &mut Ctx<'_>) {
         let limit = ctx.arm(self.options.patience, self.tag(PATIENCE, ticket.0));
-        self.waiting.push_back(Waiting { ticket, limit, test: None });
+        self.waiting.push_back(Waiting { ticket, last, limit, test: None });
         self.serve(ctx);
         self.fill(ctx);
     }
@@ -201,8 +209,8 @@ impl Pool {
     /// A connection is given back, its transaction ended.
     pub fn give_back(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         if let Some(at) = self.lent.iter().position(|lent| lent.entry.conn == conn) {
-            let entry = Some(self.lent.remove(at).entry);
-            self.idle.push_back(Idle { entry, used: ctx.now().monotonic });
+            let entry = self.lent.remove(at).entry;
+            self.idle.push(Idle { entry, used: ctx.now().monotonic, is_broken: false });
         }
         self.serve(ctx);
     }
@@ -224,32 +232,36 @@ impl Pool {
         self.fill(ctx);
     }
 
-    /// Lends idle connections to those who wait, the newest first; an older one is tested.
+    /// `ConcurrentBag.borrow`: the thread's own, or else the first that was made.
+    fn take_idle(&mut self, last: Option<Conn>) -> Option<Idle> {
+        let rank = |idle: &Idle| (Some(idle.entry.conn) != last, idle.entry.number);
+        let (at, _) = self.idle.iter().enumerate().min_by_key(|(_, idle)| rank(idle))?;
+        Some(self.idle.swap_remove(at))
+    }
+
+    /// Lends idle connections to those who wait; one that has rested is tested.
     fn serve(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
         while let Some(next) = self.waiting.iter().position(|waiting| waiting.test.is_none())
-            && let Some(Idle { entry, used }) = self.idle.pop_back()
+            && let Some(Idle { entry, used, is_broken }) = self.take_idle(self.waiting[next].last)
         {
-            if let Some(Entry { conn, .. }) = entry.filter(|entry| entry.until <= now) {
-                ctx.close(conn);
-                self.fill(ctx);
-                continue;
-            }
-            if now.since(used) <= ALIVE_BYPASS {
+            let is_tested = ALIVE_BYPASS < now.since(used);
+            if entry.until <= now || is_broken && is_tested {
+                self.evict(entry.conn, ctx);
+            } else if is_tested {
+                ctx.send::<MySql>(entry.conn, Packet::Query(Statement::Ping, 1));
+                let limit = ctx.arm(VALIDATION, self.tag(TEST, self.waiting[next].ticket.0));
+                self.waiting[next].test = Some((entry, limit));
+            } else {
                 let waiting = self.waiting.remove(next).expect("it was just there");
-                match entry {
-                    Some(entry) => self.lend(waiting, entry, ctx),
-                    None => {
-                        ctx.cancel(waiting.limit);
-                        self.told.push_back(Lent::Broken(waiting.ticket));
-                    }
+                if is_broken {
+                    ctx.cancel(waiting.limit);
+                    self.told.push_back(Lent::Broken(waiting.ticket));
+                    self.evict(entry.conn, ctx);
+                } else {
+                    self.lend(waiting, entry, ctx);
                 }
-                continue;
             }
-            let Some(entry) = entry else { continue }; // it fails its test at once
-            ctx.send::<MySql>(entry.conn, Packet::Query(Statement::Ping, 1));
-            let limit = ctx.arm(VALIDATION, self.tag(TEST, self.waiting[next].ticket.0));
-            self.waiting[next].test = Some((entry, limit));
         }
     }
 
@@ -273,11 +285,11 @@ impl Pool {
         let Some((process, port)) = self.options.servers.get(server).copied() else {
             self.adder = Adder::Sleeps { backoff };
             let work = ctx.stretched(self.options.attempt_work);
-            ctx.arm(work + backoff, self.tag(ADDER, 0));
+            ctx.arm(work + backoff, self.tag(ADDER, SLEPT));
             return;
         };
         let conn = ctx.connect::<MySql>(process, port);
-        let limit = ctx.arm(self.options.driver.connect_max, self.tag(ADDER, 1));
+        let limit = ctx.arm(self.options.driver.connect_max, self.tag(ADDER, UNANSWERED));
         self.adder = Adder::Connects { conn, server, backoff, limit };
     }
 
@@ -288,7 +300,7 @@ impl Pool {
         }
     }
 
-    /// A server has greeted.
+    /// The driver has logged in.
     fn add(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         self.made += 1;
         let now = ctx.now().monotonic;
@@ -298,8 +310,8 @@ impl Pool {
             true => now.after(SimDuration::MAX),
             false => now.after(most - uniform(SimDuration::ZERO, most.scaled(1, 40), word)),
         };
-        let entry = Some(Entry { number: self.made, conn, until });
-        self.idle.push_back(Idle { entry, used: now });
+        let entry = Entry { number: self.made, conn, until };
+        self.idle.push(Idle { entry, used: now, is_broken: false });
         self.adder = Adder::Rests;
         self.serve(ctx);
         self.fill(ctx);
@@ -307,7 +319,7 @@ impl Pool {
 
     /// What happened to a connection. False: it is not the pool's, or is lent.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
-        let greeting = self.tag(ADDER, 1);
+        let [greeting, login] = [UNANSWERED, LOGGED_IN].map(|end| self.tag(ADDER, end));
         if let Adder::Connects { conn: new, limit, .. } = &mut self.adder
             && *new == conn
         {
@@ -320,7 +332,8 @@ impl Pool {
                 ConnEvent::Message(slot) => {
                     ctx.discard(slot);
                     ctx.cancel(*limit);
-                    self.add(conn, ctx);
+                    let work = ctx.stretched(self.options.attempt_work);
+                    *limit = ctx.arm(work, login);
                 }
                 ConnEvent::Refused
                 | ConnEvent::Unreachable
@@ -350,13 +363,10 @@ impl Pool {
             }
             return true;
         }
-        let is_it = |idle: &&mut Idle| idle.entry.is_some_and(|entry| entry.conn == conn);
-        let Some(idle) = self.idle.iter_mut().find(is_it) else {
+        let Some(idle) = self.idle.iter_mut().find(|idle| idle.entry.conn == conn) else {
             return self.on_lent(conn, event, ctx);
         };
-        if event != ConnEvent::Drained {
-            idle.entry = None;
-        }
+        idle.is_broken |= event != ConnEvent::Drained;
         true
     }
 
@@ -410,7 +420,8 @@ impl Pool {
                 Adder::Sleeps { backoff } => {
                     self.connect(0, backoff.scaled(3, 2).min(BACKOFF_MAX), ctx);
                 }
-                Adder::Connects { conn, .. } if tag.arg == 1 => {
+                Adder::Connects { conn, .. } if tag.arg == LOGGED_IN => self.add(conn, ctx),
+                Adder::Connects { conn, .. } if tag.arg == UNANSWERED => {
                     ctx.abort(conn);
                     self.fails_to_connect(ctx);
                 }
@@ -440,6 +451,7 @@ impl Pool {
     /// What its timers are called.
     pub const fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind.checked_sub(self.options.base_kind) {
+            Some(ADDER) if tag.arg == LOGGED_IN => Some("database login"),
             Some(ADDER) => Some("connection pool back-off"),
             Some(TEST) => Some("connection test time-out"),
             Some(PATIENCE) => Some("connection pool time-out"),

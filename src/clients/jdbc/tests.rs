@@ -40,7 +40,7 @@ struct Daemon(Pool, bool);
 impl Process for Daemon {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started => self.0.borrow(Ticket(1), ctx),
+            Input::Started => self.0.borrow(Ticket(1), None, ctx),
             Input::Connection(conn, event) => assert!(self.0.on_connection(conn, event, ctx)),
             Input::Timer(tag) => assert!(self.0.on_timer(tag, ctx)),
             _ => {}
@@ -120,9 +120,9 @@ impl Process for Again {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         const PAUSE: u32 = 9;
         match input {
-            Input::Started => self.0.borrow(Ticket(1), ctx),
+            Input::Started => self.0.borrow(Ticket(1), None, ctx),
             Input::Connection(conn, event) => assert!(self.0.on_connection(conn, event, ctx)),
-            Input::Timer(Tag { kind: PAUSE, .. }) => self.0.borrow(Ticket(2), ctx),
+            Input::Timer(Tag { kind: PAUSE, .. }) => self.0.borrow(Ticket(2), None, ctx),
             Input::Timer(tag) => assert!(self.0.on_timer(tag, ctx)),
             _ => {}
         }
@@ -164,4 +164,47 @@ fn who_waits_for_an_answer_hears_that_there_is_none_only_with_a_socket_timeout()
             note.map(|note| (note.note.fields[0], note.at.since(began).as_millis() / 1_000));
         assert_eq!(heard, told);
     }
+}
+
+/// Has two connections at once when its pool is full, then one at a time.
+#[derive(Clone)]
+struct Threads(Pool);
+
+impl Threads {
+    fn get(&mut self, last: Option<Conn>, ctx: &mut Ctx<'_>) -> Conn {
+        self.0.borrow(Ticket(1), last, ctx);
+        let Some(Lent::Connection(_, conn)) = self.0.told() else { panic!("one is idle") };
+        conn
+    }
+}
+
+impl Process for Threads {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        match input {
+            Input::Started => {
+                self.0.options.size = 3;
+                self.0.start(ctx);
+                ctx.arm(SimDuration::from_millis(100), Tag::new(Pool::TIMER_KINDS));
+            }
+            Input::Connection(conn, event) => assert!(self.0.on_connection(conn, event, ctx)),
+            Input::Timer(_) => {
+                let both = [self.get(None, ctx), self.get(None, ctx)];
+                both.into_iter().for_each(|conn| self.0.give_back(conn, ctx));
+                for last in [None, Some(both[1])] {
+                    let conn = self.get(last, ctx);
+                    ctx.note(Note { kind: LENT, fields: [self.0.lent[0].entry.number; 5] });
+                    self.0.give_back(conn, ctx);
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+#[test]
+fn a_thread_gets_the_connection_that_it_had_or_else_the_oldest() {
+    let (mut world, _) = lab(0, |pool| Box::new(Threads(pool)));
+    world.advance(world.now() + SimDuration::from_secs(1));
+    let lent = world.drain_notes().filter(|note| note.note.kind == LENT);
+    assert_eq!(Vec::from_iter(lent.map(|note| note.note.fields[0])), [1, 2]);
 }

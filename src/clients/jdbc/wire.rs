@@ -66,6 +66,23 @@ pub enum Statement {
     FlushLogs,
 }
 
+impl Statement {
+    /// Whether it is about the server, not about rows or a session.
+    pub const fn is_of_manager(self) -> bool {
+        matches!(
+            self,
+            Statement::Status
+                | Statement::Promote
+                | Statement::PurgeRelayLog
+                | Statement::Follow(_)
+                | Statement::StandDown
+                | Statement::Clone(_)
+                | Statement::WaitFor(_)
+                | Statement::FlushLogs
+        )
+    }
+}
+
 /// Whom commits wait for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Names {

@@ -125,6 +125,14 @@ impl MetaStoreClient {
         self.ended.pop_front()
     }
 
+    /// The next call has a new session, as that of a new client would.
+    pub fn end_session(&mut self, ctx: &mut Ctx<'_>) {
+        self.opened = None;
+        if let Some(conn) = self.conn.take() {
+            ctx.close(conn);
+        }
+    }
+
     /// Makes a call.
     pub fn call(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>) {
         (self.call, self.failures, self.sent) = (Some(request), 0, false);

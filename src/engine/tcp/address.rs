@@ -7,6 +7,7 @@
 
 use super::Core;
 use crate::engine::id::ProcessId;
+use crate::engine::time::{SimDuration, SimTime};
 
 /// A connection that was made to a virtual address.
 #[derive(Clone, Copy, Debug)]
@@ -22,6 +23,8 @@ pub(in crate::engine) struct Through {
 pub enum Claim {
     /// It has it, and no other does.
     Takes,
+    /// The same by `ip addr del` there and `add` here: for so long nobody hears who connects.
+    Fetches(SimDuration),
     /// It sends a gratuitous ARP.
     Announces,
     /// It has it still, and answers who asks.
@@ -36,6 +39,7 @@ pub(in crate::engine) struct Holder {
     process: ProcessId,
     /// Who has claimed it last, in which of its lives; `None` once it has left the address.
     claimant: Option<(ProcessId, u32)>,
+    heard_from: SimTime,
 }
 
 impl Core {
@@ -59,6 +63,12 @@ impl Core {
         known.map(|known| known.address)
     }
 
+    /// Whether a connection is asked of an address that is between two hosts.
+    pub(super) fn is_address_away(&self, slot: usize) -> bool {
+        let holder = self.address_of(slot).and_then(|address| self.holders.get(&address));
+        holder.is_some_and(|holder| self.now < holder.heard_from)
+    }
+
     /// `claimant` wants the address for `by`. Who is dead or stopped contests nothing.
     pub(in crate::engine) fn claim(
         &mut self,
@@ -67,14 +77,16 @@ impl Core {
         claim: Claim,
     ) {
         let life = (claimant, self.processes[claimant.index()].starts);
-        let new = Holder { process: by, claimant: (claim != Claim::Leaves).then_some(life) };
+        let heard_from = if let Claim::Fetches(span) = claim { self.now + span } else { self.now };
+        let claimant = (claim != Claim::Leaves).then_some(life);
+        let new = Holder { process: by, claimant, heard_from };
         let runs = |(claimant, starts): (ProcessId, u32)| {
             let state = &self.processes[claimant.index()];
             state.alive && !state.stopped && state.starts == starts
         };
         let rival = match self.holders.get_mut(&address) {
             Some(holder) if holder.process == by => {
-                *holder = new;
+                holder.claimant = claimant;
                 return;
             }
             Some(holder) if holder.claimant.is_some_and(runs) => Some(holder.process),
@@ -82,7 +94,7 @@ impl Core {
         };
         let theirs = || rival.map_or(0, |rival| self.audience(rival));
         let wins = match claim {
-            Claim::Takes => true,
+            Claim::Takes | Claim::Fetches(_) => true,
             Claim::Announces => theirs() <= self.audience(by),
             Claim::Keeps => theirs() < self.audience(by),
             Claim::Leaves => false,
@@ -108,6 +120,9 @@ impl Core {
         for Through { slot, generation, .. } in moved {
             if self.conns[slot].generation != generation || self.is_led(slot) {
                 continue;
+            }
+            if !self.conns[slot].established {
+                self.through.push(Through { address, slot, generation }); // it may move again
             }
             // The old holder's end stays where it is, and nobody hears it any more.
             self.drop_stalled(slot, 1);
@@ -217,6 +232,12 @@ mod tests {
     #[test]
     fn an_address_that_moves_resets_what_went_through_it_and_leads_to_its_new_holder() {
         assert_eq!(heard(&[(1, Claim::Takes)], &[(5, Claim::Takes)]), ["one", "two"]);
+    }
+
+    #[test]
+    fn a_connection_that_was_asked_for_before_one_move_is_reset_by_the_next() {
+        let first = [(1, Claim::Fetches(SimDuration::from_secs(9))), (12, Claim::Takes)];
+        assert_eq!(heard(&first, &[(4, Claim::Takes)]), ["two", "one"]);
     }
 
     #[test]

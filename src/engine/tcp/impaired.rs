@@ -54,6 +54,15 @@ impl Core {
         late
     }
 
+    /// The mean latency of both ways, with what delays them now.
+    pub(in crate::engine) fn round_trip(&self, slot: usize) -> SimDuration {
+        let [there, back] = [0, 1].map(|from| {
+            let link = self.net.link(self.conns[slot].streams[from].link);
+            link.latency.mean() + self.net.delay(self.path_of(slot, from), u64::MAX / 2)
+        });
+        there + back
+    }
+
     /// How much longer the n-th request to connect takes.
     pub(super) fn syn_delay(&self, slot: usize, attempt: u8) -> SimDuration {
         if self.net.impaired.is_empty() {

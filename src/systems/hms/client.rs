@@ -43,6 +43,8 @@ pub trait TableCalls: Clone + Send + 'static {
     }
     /// One call at a time.
     fn call(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>);
+    /// Between two calls: the next one has a new session with the Metastore, if it has its own.
+    fn end_session(&mut self, _ctx: &mut Ctx<'_>) {}
     /// `false`: the connection is not its own.
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool;
     /// One of its timers went off.
@@ -60,6 +62,10 @@ impl TableCalls for MetaStoreClient {
 
     fn call(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>) {
         self.call(request, ctx);
+    }
+
+    fn end_session(&mut self, ctx: &mut Ctx<'_>) {
+        self.end_session(ctx);
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
@@ -118,10 +124,14 @@ pub struct TableClient<C> {
     tables: OrdSet<u32>,
     /// And those that have their event; none: not read yet.
     events: Option<OrdSet<u32>>,
+    /// Those that were being made while it read: it may have seen one part before the other came.
+    overtaken: OrdSet<u32>,
     /// Where the page that it reads begins.
     page: u64,
     /// Pages that it has not believed.
     doubts: u32,
+    /// The audit has left a session that failed it.
+    has_new_session: bool,
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "the halves of a number")]
@@ -148,8 +158,10 @@ impl<C: TableCalls> TableClient<C> {
             present: 0,
             tables: OrdSet::new(),
             events: None,
+            overtaken: OrdSet::new(),
             page: 0,
             doubts: 0,
+            has_new_session: false,
         }
     }
 
@@ -173,6 +185,9 @@ impl<C: TableCalls> TableClient<C> {
     }
 
     fn create(&mut self, thread: usize, operation: Operation, ctx: &mut Ctx<'_>) {
+        if self.is_auditing() {
+            self.overtaken.insert(name_of(operation.op).table);
+        }
         let thread = &mut self.threads[thread];
         thread.doing = Some(Doing::Create(operation));
         let (name, content) = (name_of(operation.op), Operations::content_of(operation.op).0);
@@ -203,13 +218,19 @@ impl<C: TableCalls> TableClient<C> {
                     == Some(HmsResponse::Table(Operations::content_of(operation.op).0));
                 let outcome = if found { Outcome::Served } else { Outcome::Unknown };
                 // An audit that runs may be past its page; nor is the write due then.
-                let audits = |thread: &Thread<C>| {
-                    matches!(thread.doing, Some(Doing::Audit | Doing::Spare(_)))
-                };
-                if found && !self.threads.iter().any(audits) {
+                if found && !self.is_auditing() {
                     self.acknowledged.insert(name_of(operation.op).table);
                 }
                 self.ends(thread, operation, outcome, ctx);
+            }
+            // A session that is stuck is an outage, and no reason not to know what was lost.
+            Doing::Audit
+                if called.reply == Some(HmsResponse::MetaException) && !self.has_new_session =>
+            {
+                self.has_new_session = true;
+                let free = self.threads.iter_mut().filter(|thread| thread.doing.is_none());
+                free.for_each(|thread| thread.metastore.end_session(ctx));
+                self.read_page(self.page, ctx);
             }
             Doing::Audit => self.on_page(called.reply, ctx),
             Doing::Spare(from) => self.read_page(from, ctx), // which tells whether it was made
@@ -225,8 +246,17 @@ impl<C: TableCalls> TableClient<C> {
         }
     }
 
+    fn is_auditing(&self) -> bool {
+        self.threads.iter().any(|it| matches!(it.doing, Some(Doing::Audit | Doing::Spare(_))))
+    }
+
     /// Reads on from a table of this process, or behind an event.
     fn read_page(&mut self, from: u64, ctx: &mut Ctx<'_>) {
+        for thread in &self.threads {
+            if let Some(Doing::Create(operation)) = thread.doing {
+                self.overtaken.insert(name_of(operation.op).table);
+            }
+        }
         let free = self.threads.iter_mut().find(|thread| thread.doing.is_none());
         let Some(thread) = free else { return self.end_audit(ctx) };
         (thread.doing, self.page) = (Some(Doing::Audit), from);
@@ -307,7 +337,8 @@ impl<C: TableCalls> TableClient<C> {
         if !more && !is_there(&SPARE) && !self.acknowledged.iter().all(is_whole) {
             return self.doubt(ctx);
         }
-        let written = rows.iter().filter(|(name, _)| name.table != SPARE);
+        let is_judged = |table: u32| table != SPARE && !self.overtaken.contains(&table);
+        let written = rows.iter().filter(|(name, _)| is_judged(name.table));
         for (name, _) in written.clone().filter(|(_, content)| *content == TableName::HALF) {
             ctx.note(Fact::Found { service: self.service, op: op_of(*name), parts: 1, of: 2 });
         }

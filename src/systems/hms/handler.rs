@@ -15,7 +15,7 @@ use super::script::{self, Next};
 use crate::clients::jdbc::driver::{self, Driver};
 use crate::clients::jdbc::wire::{MySql, Packet, Reply, Statement};
 use crate::clients::jdbc::{Lent, Pool, PoolOptions, Ticket};
-use crate::collections::{OrdMap, OrdSet};
+use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -33,6 +33,14 @@ pub(super) const STUCK: NoteSpec = NoteSpec {
 
 /// A client's connection, whose thread has an `ObjectStore` of its own; none: no Thrift.
 type Session = Option<Conn>;
+
+/// What that thread keeps from call to call.
+#[derive(Clone, Copy, Debug, Default)]
+struct Kept {
+    /// What each pool has lent it last.
+    last: [Option<Conn>; 2],
+    is_stuck: bool,
+}
 
 /// What a Metastore is made with.
 #[derive(Clone, Debug)]
@@ -126,7 +134,7 @@ pub(super) struct Handler<W> {
     options: Arc<HmsOptions>,
     pools: [Pool; 2],
     workers: OrdMap<Ticket, Worker<W>>,
-    stuck: OrdSet<Session>,
+    sessions: OrdMap<Session, Kept>,
     last: u64,
     answered: VecDeque<(W, HmsResponse)>,
 }
@@ -145,7 +153,7 @@ impl<W> Handler<W> {
             pools: [options.pool.clone(), secondary].map(Pool::new),
             options,
             workers: OrdMap::new(),
-            stuck: OrdSet::new(),
+            sessions: OrdMap::new(),
             last: 0,
             answered: VecDeque::new(),
         }
@@ -172,8 +180,8 @@ impl<W> Handler<W> {
         request: HmsRequest,
         ctx: &mut Ctx<'_>,
     ) {
-        ctx.work(self.options.call_work);
         if request == HmsRequest::SetUgi {
+            ctx.work(self.options.call_work);
             return self.answered.push_back((whom, HmsResponse::Done));
         }
         self.last += 1;
@@ -197,6 +205,11 @@ impl<W> Handler<W> {
         self.attempt(ticket, ctx);
     }
 
+    /// `cleanupHandlerContext`: its `ObjectStore` is shut down.
+    pub(super) fn end_session(&mut self, session: Session) {
+        self.sessions.remove(&session);
+    }
+
     /// The call from its beginning.
     fn attempt(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
@@ -207,9 +220,10 @@ impl<W> Handler<W> {
     fn borrow(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
         worker.pool = worker.trips.first().map_or(PRIMARY, |trip| trip.pool);
-        match self.stuck.contains(&worker.session) && self.options.trips(worker.request).is_some() {
+        let kept = self.sessions.get(&worker.session).copied().unwrap_or_default();
+        match kept.is_stuck && self.options.trips(worker.request).is_some() {
             true => self.fails(ticket, ctx),
-            false => self.pools[worker.pool].borrow(ticket, ctx),
+            false => self.pools[worker.pool].borrow(ticket, kept.last[worker.pool], ctx),
         }
     }
 
@@ -238,7 +252,7 @@ impl<W> Handler<W> {
         let mut workers = self.workers.iter();
         let Some((ticket, _)) = workers.find(|(_, worker)| worker.database == Some(conn)) else {
             if matches!(event, ConnEvent::Closed | ConnEvent::Reset | ConnEvent::TimedOut) {
-                self.stuck.remove(&Some(conn));
+                self.end_session(Some(conn));
             }
             return false;
         };
@@ -262,7 +276,9 @@ impl<W> Handler<W> {
     }
 
     fn begin(&mut self, ticket: Ticket, conn: Conn, ctx: &mut Ctx<'_>) {
-        self.workers.get_mut(&ticket).expect("it has waited").database = Some(conn);
+        let worker = self.workers.get_mut(&ticket).expect("it has waited");
+        worker.database = Some(conn);
+        self.sessions.entry(worker.session).or_default().last[worker.pool] = Some(conn);
         self.next_trip(ticket, ctx);
     }
 
@@ -282,7 +298,10 @@ impl<W> Handler<W> {
             }
             Some(trip) => Next::Ask(trip.statement, trip.count),
             None if worker.answer.is_some() => return self.end(ticket, ctx),
-            None => script::begin(worker.request),
+            None => {
+                ctx.work(self.options.call_work); // on the wire, nearly all of it lies in here
+                script::begin(worker.request)
+            }
         };
         self.go_on(ticket, next, ctx);
     }
@@ -400,7 +419,7 @@ impl<W> Handler<W> {
             }
             Loss::Fails => self.end(ticket, ctx),
             Loss::Sticks if self.options.sessions_stick => {
-                self.stuck.insert(worker.session);
+                self.sessions.entry(worker.session).or_default().is_stuck = true;
                 ctx.note(Fact::Noted { name: STUCK.note(), fields: [0; 4] });
                 self.repeat(ticket, ctx);
             }

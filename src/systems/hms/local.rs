@@ -39,6 +39,10 @@ impl TableCalls for LocalMetastore {
         while self.handler.goes_on(ctx) {}
     }
 
+    fn end_session(&mut self, _: &mut Ctx<'_>) {
+        self.handler.end_session(None);
+    }
+
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let is_mine = self.handler.on_connection(conn, event, ctx);
         while self.handler.goes_on(ctx) {}

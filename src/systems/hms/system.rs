@@ -73,7 +73,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The Metastore.
 pub const SYSTEM: System = System {
     name: "hms",
-    model_version: 10,
+    model_version: 11,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {

@@ -192,7 +192,7 @@ fn rules(build: &Build<'_>) -> Rules {
 /// Impala.
 pub const SYSTEM: System = System {
     name: "impala",
-    model_version: 12,
+    model_version: 13,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {

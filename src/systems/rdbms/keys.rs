@@ -205,6 +205,15 @@ key_table! {
         sweep: (s(0), s(86_400)),
         mechanism: "rdbms/replica",
     }
+    /// At a promotion no host has the primary's virtual address for so long; who connects
+    /// meanwhile is not heard, and asks again after a second.
+    HADR_ADDRESS_MOVE: SimDuration {
+        name: "hadr.database.address-move",
+        unit: Millis,
+        stock: &[(MARIADB_10_11, s(0))],
+        sweep: (s(0), s(30)),
+        mechanism: "rdbms/replica",
+    }
     /// Whether one process at a time may open the database, as Derby does it inside a JVM.
     HADR_SINGLE_PROCESS: bool {
         name: "hadr.database.single-process",

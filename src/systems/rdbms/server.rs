@@ -22,6 +22,7 @@ use super::recovery::{self, Recovery};
 use super::replica::Replica;
 use super::standing::Standing;
 use crate::collections::OrdMap;
+use crate::engine::Claim;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
@@ -77,6 +78,7 @@ pub(super) struct Options {
     pub(super) read_only: bool,
     /// Whether it moves to who is promoted.
     pub(super) address_follows: bool,
+    pub(super) address_move: SimDuration,
     pub(super) semi_sync: (bool, SimDuration),
     pub(super) waits_before_commit: bool,
     pub(super) lock_wait: SimDuration,
@@ -117,6 +119,7 @@ impl Options {
             address,
             read_only: ["ON", "1"].contains(&config.get(keys::READ_ONLY).as_str()),
             address_follows: true,
+            address_move: config.get(keys::HADR_ADDRESS_MOVE),
             semi_sync: (is_on, config.get(keys::SEMI_SYNC_TIMEOUT)),
             waits_before_commit: config.get(keys::SEMI_SYNC_WAIT_POINT) == "AFTER_SYNC",
             lock_wait: config.get(keys::LOCK_WAIT_TIMEOUT),
@@ -279,7 +282,7 @@ impl Node {
             node.becomes_read_only(ctx); // its controller says what follows
         } else if standing.writable {
             if ctx.starts() == 1 {
-                node.take_address(ctx); // a later start finds it where it is by then
+                node.claim_address(Claim::Takes, ctx); // a later start finds it where it is by then
             }
             node.becomes_writable(ctx);
         } else {
@@ -364,9 +367,10 @@ impl Node {
             }
             ConnEvent::Message(slot) => match ctx.take::<MySql>(slot) {
                 Packet::Query(statement, count) => {
-                    let count = u64::from(count) * self.slowness(ctx);
-                    ctx.work(self.options.statement_work.times(count));
-                    self.execute(conn, statement, ctx);
+                    let halves = if statement == Statement::Set { 1 } else { 2 }; // as measured
+                    let halves = halves * u64::from(count) * self.slowness(ctx);
+                    ctx.work(self.options.statement_work.scaled(halves, 2));
+                    self.execute(conn, statement, count.into(), ctx);
                 }
                 Packet::Dump { after, term } => self.on_dump(conn, (after, term), ctx),
                 Packet::Ack(position) => self.on_ack(position, ctx),
@@ -424,13 +428,17 @@ impl Node {
         }
     }
 
-    fn execute(&mut self, conn: Conn, statement: Statement, ctx: &mut Ctx<'_>) {
+    /// A statement that stands for `count`, each of which would have crossed the network.
+    fn execute(&mut self, conn: Conn, statement: Statement, count: u64, ctx: &mut Ctx<'_>) {
         let Some(Session { trx, .. }) = self.sessions.get(&conn).copied() else { return };
         let reads =
             matches!(statement, Statement::Read(_) | Statement::Scan(..) | Statement::Stale(..));
         if self.writable && reads {
             let (resource, term) = (self.options.resource, Term(self.term));
             ctx.note(Fact::RoleServed { resource, term, position: Position(self.last) });
+        }
+        if 1 < count && !statement.is_of_manager() {
+            ctx.wait(ctx.round_trip(conn).times(count - 1));
         }
         let reply = match statement {
             Statement::Ping | Statement::Set => Reply::Done,
@@ -559,7 +567,7 @@ impl Node {
             ctx.cancel(limit);
             match is_left {
                 true => self.ends_session(conn, ctx),
-                false => self.execute(conn, statement, ctx),
+                false => self.execute(conn, statement, 1, ctx),
             }
         }
     }

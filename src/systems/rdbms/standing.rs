@@ -9,6 +9,7 @@ use super::binlog::Binlog;
 use super::commit::Commits;
 use super::server::{BINLOG, Node, Options, STANDING_WRITTEN};
 use super::system;
+use crate::engine::Claim;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
@@ -109,14 +110,14 @@ impl Node {
         self.becomes_writable(ctx);
         self.keep_standing(ctx);
         if self.options.address_follows {
-            self.take_address(ctx);
+            self.claim_address(Claim::Fetches(self.options.address_move), ctx);
         }
         self.finds_cache_cold(ctx);
     }
 
-    pub(super) fn take_address(&self, ctx: &mut Ctx<'_>) {
+    pub(super) fn claim_address(&self, claim: Claim, ctx: &mut Ctx<'_>) {
         if let Some(address) = self.options.address {
-            ctx.take_address(address);
+            ctx.claim_address(address, ctx.me(), claim);
         }
     }
 

@@ -137,6 +137,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
     },
     Ablation {
         of: "hms: round trips",
+        dropped: "a message crosses the network once, whatever it stands for",
+        file: "src/systems/rdbms/server.rs",
+        at: "if «1 < count» &&",
+        instead: "false",
+        test: "a_far_database_costs_a_round_trip_for_each_statement_of_a_real_metastore",
+    },
+    Ablation {
+        of: "hms: round trips",
         dropped: "one pool lends all connections",
         file: "src/systems/hms/handler.rs",
         at: "if «trip.pool != worker.pool» =>",

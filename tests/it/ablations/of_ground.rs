@@ -289,6 +289,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
     },
     Ablation {
         of: "Engine: virtual addresses",
+        dropped: "an address that moves is heard all the while",
+        file: "src/engine/tcp/address.rs",
+        at: "«self.now < holder.heard_from»",
+        instead: "false",
+        test: "who_connects_while_the_address_moves_waits_for_the_next_syn",
+    },
+    Ablation {
+        of: "Engine: virtual addresses",
         dropped: "what went through an address stays where it was",
         file: "src/engine/tcp/address.rs",
         at: "(connection.processes[1], connection.open[1]) = (holder.process, «false»);",

@@ -81,6 +81,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
     },
     Ablation {
         of: "hms: connection pool",
+        dropped: "no thread has a connection of its own",
+        file: "src/clients/jdbc/mod.rs",
+        at: "«Some(idle.entry.conn) != last»",
+        instead: "true",
+        test: "a_thread_gets_the_connection_that_it_had_or_else_the_oldest",
+    },
+    Ablation {
+        of: "hms: connection pool",
         dropped: "a pool asks every quarter of a second",
         file: "src/clients/jdbc/mod.rs",
         at: "self.connect(0, «backoff.scaled(3, 2).min(BACKOFF_MAX)», ctx);",
