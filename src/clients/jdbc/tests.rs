@@ -187,7 +187,7 @@ impl Process for Threads {
                 ctx.arm(SimDuration::from_millis(100), Tag::new(Pool::TIMER_KINDS));
             }
             Input::Connection(conn, event) => assert!(self.0.on_connection(conn, event, ctx)),
-            Input::Timer(_) => {
+            Input::Timer(tag) if !self.0.on_timer(tag, ctx) => {
                 let both = [self.get(None, ctx), self.get(None, ctx)];
                 both.into_iter().for_each(|conn| self.0.give_back(conn, ctx));
                 for last in [None, Some(both[1])] {
