@@ -71,7 +71,8 @@ const GROUPS: [&[&str]; 17] = [
 
 /// Rows that disagree, and whose reason docs/FIDELITY.md or docs/fidelity/ states: an experiment,
 /// and how they begin.
-const KNOWN: [(&str, &str); 4] = [
+const KNOWN: [(&str, &str); 5] = [
+    ("db-moved-160ms", "hms-ddl, client 2"),
     ("zk3-first-start", "zk-"),
     ("jn5-freeze-6s", "zkfc/fenced"),
     ("jn5-freeze-6s", "elector/breadcrumb"),
