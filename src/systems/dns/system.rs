@@ -72,7 +72,7 @@ pub const SYSTEM: System = System {
 fn name_server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let mut servers = build.population.of_role(METASTORE).map(|one| one.process).peekable();
     if servers.peek().is_none() {
-        return Err(format!("{}: no Metastore to name", placed.name));
+        return Err("no Metastore to name".to_owned());
     }
     Ok(Box::new(NameServer::<ThriftHiveMetastore>::new(&placed.config, HMS_PORT, servers)))
 }

@@ -297,7 +297,7 @@ fn distcp(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let source = Some(source.as_str());
     if population.of_group(NAMENODE, source).next().is_none() || source == group {
         let key = distcp::HADR_DISTCP_SOURCE.name;
-        return Err(format!("{}: {key} names no other nameservice", placed.name));
+        return Err(format!("{key} names no other nameservice"));
     }
     let streams = StreamOptions::read(&placed.config.clone().scoped(group, None));
     let hdfs = DfsClient::new(client(group), streams).with_source(client(source));
@@ -308,7 +308,7 @@ fn snapshot_policy(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pro
     let group = placed.group.as_deref();
     let namenodes = namenodes(build.population, group);
     if namenodes.is_empty() {
-        return Err(format!("{}: no NameNode to call", placed.name));
+        return Err("no NameNode to call".to_owned());
     }
     let config = placed.config.clone().scoped(group, None);
     let streams = StreamOptions::read(&config);
@@ -325,12 +325,12 @@ fn dual_ingest(
     let namenodes = namenodes(build.population, Some(other));
     if namenodes.is_empty() || placed.group.as_deref() == Some(other) {
         let key = dual_ingest::HADR_DUAL_INGEST_OTHER.name;
-        return Err(format!("{}: {key} names no other nameservice", placed.name));
+        return Err(format!("{key} names no other nameservice"));
     }
     let conflicts = placed.config.get(dual_ingest::HADR_DUAL_INGEST_CONFLICTS);
     let conflicts = Conflicts::named(&conflicts).ok_or_else(|| {
         let key = dual_ingest::HADR_DUAL_INGEST_CONFLICTS.name;
-        format!("{}: {key} is own-paths, last-writer-wins or reject", placed.name)
+        format!("{key} is own-paths, last-writer-wins or reject")
     })?;
     let options = ClientOptions::new(&placed.config.clone().scoped(Some(other), None), namenodes);
     Ok((options, DualIngest::new(conflicts, service, build.resource(NAMES))))
@@ -341,7 +341,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let spec = SERVICES
         .iter()
         .find(|spec| spec.name == load.service)
-        .ok_or_else(|| format!("{}: an hdfs-client does not call {}", placed.name, load.service))?;
+        .ok_or_else(|| format!("an hdfs-client does not call {}", load.service))?;
     let group = placed.group.as_deref();
     let mut namenodes = namenodes(build.population, group);
     let only = placed.config.get(keys::HADR_CLIENT_NAMENODE);
@@ -350,7 +350,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         namenodes.retain(|one| Some(one.process) == only);
     }
     if namenodes.is_empty() {
-        return Err(format!("{}: no NameNode to call", placed.name));
+        return Err("no NameNode to call".to_owned());
     }
     let config = placed.config.clone().scoped(group, None);
     let options = ClientOptions::new(&config, namenodes).with_planted(|name| build.planted(name));
@@ -374,7 +374,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     }
     let operation = |name: &str| {
         let known = spec.operations.contains(&name).then(|| Operation::named(name)).flatten();
-        known.ok_or_else(|| format!("{}: {} has no operation {name}", placed.name, spec.name))
+        known.ok_or_else(|| format!("{} has no operation {name}", spec.name))
     };
     let mut mix = Vec::new();
     for (name, weight) in load.mix.iter().filter(|(_, weight)| *weight > 0) {

@@ -141,7 +141,7 @@ fn datanode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let nameservices: Vec<ServedNameservice> =
         nameservices(population).iter().map(nameservice).collect();
     if nameservices.is_empty() {
-        return Err(format!("{}: no NameNode to serve", placed.name));
+        return Err("no NameNode to serve".to_owned());
     }
     let config = placed.config.clone();
     Ok(Box::new(DataNode::new(DataNodeSetup { config, nameservices })))

@@ -111,8 +111,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let load = placed.load.as_ref().ok_or("an hms-client has a load")?;
     if ![DDL, ALTER, INSERT].contains(&load.service.as_str()) || load.fresh {
         return Err(format!(
-            "{}: an hms-client calls {DDL}, {ALTER} or {INSERT}, and keeps its connections",
-            placed.name
+            "an hms-client calls {DDL}, {ALTER} or {INSERT}, and keeps its connections"
         ));
     }
     let service = build.service(&load.service);
@@ -121,7 +120,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     if load.service == INSERT {
         let takes = placed.config.get(keys::HADR_HIVE_JOB);
         let options = TxnOptions {
-            metastore: metastore_options(build.population, &placed.config, &placed.name)?,
+            metastore: metastore_options(build.population, &placed.config)?,
             timeout: placed.config.get(keys::TXN_TIMEOUT),
             lock_retries: count(&placed.config, keys::LOCK_NUMRETRIES),
             lock_pause: placed.config.get(keys::LOCK_SLEEP_BETWEEN_RETRIES),
@@ -137,7 +136,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         let calls = (0..threads).map(thread).collect::<Result<_, String>>()?;
         return Ok(made_of((service, operations), load, changed_before(build, placed), calls));
     }
-    let options = metastore_options(build.population, &placed.config, &placed.name)?;
+    let options = metastore_options(build.population, &placed.config)?;
     let thread = |n: u32| {
         let base_kind = MetaStoreClient::base_kind(n);
         MetaStoreClient::new(MetaStoreOptions { base_kind, ..options.clone() })
@@ -192,12 +191,11 @@ pub fn changed_tables(population: &Population) -> u32 {
 pub fn metastore_options(
     population: &Population,
     config: &Config,
-    name: &str,
 ) -> Result<MetaStoreOptions, String> {
     let at = |role| population.of_role(role).map(|server| (server.process, HMS_PORT));
     let front = FRONTS.into_iter().find(|role| at(role).next().is_some());
     let uris: Vec<_> = at(front.unwrap_or(METASTORE)).collect();
-    options_of(config, (uris, front == Some(NAME)), name)
+    options_of(config, (uris, front == Some(NAME)))
 }
 
 /// The same for the Metastores of one group, called one by one.
@@ -207,21 +205,20 @@ pub(super) fn options_of_group(
     placed: &Placed,
 ) -> Result<MetaStoreOptions, String> {
     let at = build.population.of_group(METASTORE, group).map(|server| (server.process, HMS_PORT));
-    options_of(&placed.config, (at.collect(), false), &placed.name)
+    options_of(&placed.config, (at.collect(), false))
 }
 
 /// `is_name`: the address is that of a name server.
 fn options_of(
     config: &Config,
     (uris, is_name): (Vec<(ProcessId, Port)>, bool),
-    name: &str,
 ) -> Result<MetaStoreOptions, String> {
     let Some((first, _)) = uris.first().copied() else {
-        return Err(format!("{name}: no Metastore to call"));
+        return Err("no Metastore to call".to_owned());
     };
     let keeps = match config.get(keys::ADDRESS_CACHE_TTL).as_str() {
         "-1" => None,
-        text => Some(parse_span(text, Some(Unit::Secs)).map_err(|why| format!("{name}: {why}"))?),
+        text => Some(parse_span(text, Some(Unit::Secs))?),
     };
     Ok(MetaStoreOptions {
         uris,

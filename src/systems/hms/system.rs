@@ -61,8 +61,7 @@ const ROLES: [RoleSpec; 3] = [
         grouped: false,
         meaning: "a worker of a HiveServer2 that merges a table's files when the Metastores say so",
         build: |build, placed| {
-            let options =
-                clients::metastore_options(build.population, &placed.config, &placed.name)?;
+            let options = clients::metastore_options(build.population, &placed.config)?;
             Ok(Box::new(Compactor::new(placed, options, build.resource("compactions"))))
         },
     },
@@ -153,7 +152,7 @@ fn house_options(build: &mut Build<'_>, placed: &Placed) -> Result<Option<HouseO
         }
         other => {
             let key = keys::HOUSEKEEPING_LEADER_ELECTION.name;
-            return Err(format!("{}: {key} is host or lock, not {other}", placed.name));
+            return Err(format!("{key} is host or lock, not {other}"));
         }
     };
     let initiator = build.population.of_role(COMPACTOR).next().map(|_| Initiator {
@@ -186,7 +185,7 @@ fn hive_repl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>,
     let (source, own) = (placed.config.get(keys::HADR_HIVE_REPL_SOURCE), placed.group.as_deref());
     if source.is_empty() || Some(source.as_str()) == own {
         let key = keys::HADR_HIVE_REPL_SOURCE.name;
-        return Err(format!("{}: {key} names no other group of Metastores", placed.name));
+        return Err(format!("{key} names no other group of Metastores"));
     }
     let source = clients::options_of_group(build, Some(&source), placed)?;
     let target = clients::options_of_group(build, own, placed)?;
@@ -206,13 +205,12 @@ pub(super) fn handler_options(
     let databases: Vec<_> =
         databases.into_iter().map(|server| (server.process, MYSQL_PORT)).collect();
     if databases.is_empty() {
-        return Err(format!("{}: no database to keep its tables in", placed.name));
+        return Err("no database to keep its tables in".to_owned());
     }
     let rules = rules(build);
     let events = match group {
         Some(group) => build.resource(&format!("notification-log/{group}")),
         None => build.resource("notification-log"),
     };
-    let options = HmsOptions::read(&placed.config, databases, (events, rules), base_kind);
-    options.map_err(|why| format!("{}: {why}", placed.name))
+    HmsOptions::read(&placed.config, databases, (events, rules), base_kind)
 }

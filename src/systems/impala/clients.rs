@@ -44,7 +44,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
             let about = match placed.load.as_ref().map(|load| load.service.as_str()) {
                 Some(FIRST_QUERY) => About::New,
                 Some(DESCRIBE) => match changed_tables(build.population) {
-                    0 => return Err(format!("{}: nobody changes tables (hms-alter)", placed.name)),
+                    0 => return Err("nobody changes tables (hms-alter)".to_owned()),
                     tables => About::Changed(tables),
                 },
                 Some(_) | None => About::Known,
@@ -68,7 +68,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
                 return Ok(Box::new(TableClient::new(service, operations, calls)));
             }
             if build.population.of_role("namenode").next().is_none() {
-                return Err(format!("{}: {INSERT} needs a namenode", placed.name));
+                return Err(format!("{INSERT} needs a namenode"));
             }
             let calls = servers.into_iter().zip(0..).map(Inserts::new).collect();
             Ok(Box::new(TableClient::new(service, operations, calls)))
@@ -160,11 +160,11 @@ fn threads(
     let load = placed.load.as_ref().ok_or_else(|| format!("{name} has no load"))?;
     if !services.contains(&load.service.as_str()) || load.fresh {
         let services = services.join(" or ");
-        return Err(format!("{name}: {role} calls {services}, and keeps its connections"));
+        return Err(format!("{role} calls {services}, and keeps its connections"));
     }
     let at = |front| build.population.serving(front, placed.group.as_deref());
     let servers = FRONTS.into_iter().map(at).find(|servers| !servers.is_empty());
-    let servers = servers.ok_or_else(|| format!("{name}: no impalad to ask"))?;
+    let servers = servers.ok_or("no impalad to ask")?;
     let servers = servers.into_iter().map(|server| server.process);
     // Each thread has one host in its URL; the threads of all clients are spread over them.
     let clients = build.population.of_role(role);

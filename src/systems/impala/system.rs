@@ -319,7 +319,7 @@ fn backup(build: &Build<'_>, placed: &Placed) -> Result<Backup, String> {
     let servers = build.population.serving_or_first(ZOOKEEPER, placed.group.as_deref());
     let servers: Vec<_> = servers.iter().map(|server| (server.process, ZOOKEEPER_PORT)).collect();
     if servers.is_empty() {
-        return Err(format!("{}: no ZooKeeper server to keep the list", placed.name));
+        return Err("no ZooKeeper server to keep the list".to_owned());
     }
     let session_timeout = placed.config.get(keys::HADR_STATESTORED_LEASE);
     Ok(Backup::Lease(
@@ -330,12 +330,12 @@ fn backup(build: &Build<'_>, placed: &Placed) -> Result<Backup, String> {
 
 fn statestored(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     if 2 < peers(STATESTORED, build, placed).len() {
-        return Err(format!("{}: at most two statestoreds, one active", placed.name));
+        return Err("at most two statestoreds, one active".to_owned());
     }
     let backup = backup(build, placed)?;
     let catalogds = peers(CATALOGD, build, placed).len();
     if 2 < catalogds {
-        return Err(format!("{}: at most two catalogds, one active", placed.name));
+        return Err("at most two catalogds, one active".to_owned());
     }
     let rules = rules(build);
     let resource = resource(STATESTORED, build, placed);
@@ -347,7 +347,7 @@ fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let thousands = build.size(CATALOG_TABLES).div_ceil(1_000);
     // It reads the same hive-site.xml as the Metastores.
     let hive = build.population.of_role(METASTORE).next().map(|first| first.config.clone());
-    let hive = hive.ok_or_else(|| format!("{}: no Metastore to ask", placed.name))?;
+    let hive = hive.ok_or("no Metastore to ask")?;
     let count = |key| usize::try_from(placed.config.get(key)).expect("threads are few").max(1);
     let options = catalogd::Options {
         resource: resource(CATALOGD, build, placed),
@@ -361,16 +361,13 @@ fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         catch_up: placed.config.get(keys::CATALOGD_HA_CATCHUP_TIMEOUT),
         is_alone: peers(CATALOGD, build, placed).len() == 1,
         is_full: has_full_topic(build, placed)?,
-        metastore: metastore_options(build.population, &hive, &placed.name)?,
+        metastore: metastore_options(build.population, &hive)?,
         rules: rules(build),
     };
     let registration = subscriber::Options::read(&placed.config, rules(build));
     let subscriber = match statestoreds(build, placed)[..] {
         [] if 1 < peers(CATALOGD, build, placed).len() => {
-            return Err(format!(
-                "{}: of two catalogds, a statestored makes one active",
-                placed.name
-            ));
+            return Err("of two catalogds, a statestored makes one active".to_owned());
         }
         [] => Subscriber::alone(registration, Some(placed.process)),
         ref statestoreds => Subscriber::new(registration, statestoreds, true),
@@ -403,7 +400,7 @@ fn impalad(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let gossip = Gossip::read(&placed.config, others)?;
     let registration = subscriber::Options::read(&placed.config, rules(build));
     let subscriber = match (&statestoreds(build, placed)[..], &gossip) {
-        ([], None) => return Err(format!("{}: no statestored to register with", placed.name)),
+        ([], None) => return Err("no statestored to register with".to_owned()),
         ([], Some(_)) => {
             let catalogd = peers(CATALOGD, build, placed).first().copied();
             Subscriber::alone(registration, catalogd)
@@ -413,8 +410,7 @@ fn impalad(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     };
     let hdfs = file_system(build.population, placed.group.as_deref());
     let parts = (subscriber, gossip);
-    let daemon = Impalad::new(&placed.config, placed.process, parts, hdfs, rules(build));
-    let daemon = daemon.map_err(|why| format!("{}: {why}", placed.name))?;
+    let daemon = Impalad::new(&placed.config, placed.process, parts, hdfs, rules(build))?;
     let has_catalogd = !peers(CATALOGD, build, placed).is_empty();
     Ok(Box::new(if has_catalogd { daemon } else { daemon.without_catalogd() }))
 }

@@ -114,13 +114,13 @@ impl Process for Address {
 fn daemon(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let mut metastores = build.population.of_role(METASTORE);
     let server = metastores.find(|one| one.host == placed.host);
-    let server = server.ok_or_else(|| format!("{}: no Metastore on its host", placed.name))?;
+    let server = server.ok_or("no Metastore on its host")?;
     if build.population.of_role(DIRECTOR).next().is_some() {
-        return Err(format!("{}: the address belongs to the directors ({DIRECTOR})", placed.name));
+        return Err(format!("the address belongs to the directors ({DIRECTOR})"));
     }
     let tracked = placed.config.get(keys::TRACK_SCRIPT).then_some(HMS_PORT);
     let daemon = vrrp(build, placed, (server.process, tracked));
-    Ok(Box::new(daemon.ok_or_else(|| format!("{}: no {ADDRESS} to bring", placed.name))?))
+    Ok(Box::new(daemon.ok_or_else(|| format!("no {ADDRESS} to bring"))?))
 }
 
 /// Who brings the virtual address to a server, if there is one.
@@ -141,14 +141,14 @@ fn director(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let (sorry, real): (Vec<&Placed>, Vec<&Placed>) =
         metastores.into_iter().partition(|server| *server.name == *name);
     if real.is_empty() {
-        return Err(format!("{}: no {METASTORE} behind it", placed.name));
+        return Err(format!("no {METASTORE} behind it"));
     }
     if sorry.is_empty() && name != "none" {
-        return Err(format!("{}: sorry_server {name} is no {METASTORE}", placed.name));
+        return Err(format!("sorry_server {name} is no {METASTORE}"));
     }
     let vrrp = vrrp(build, placed, (placed.process, None));
     if vrrp.is_none() && 1 < build.population.of_role(DIRECTOR).count() {
-        return Err(format!("{}: several directors need a {ADDRESS} to share", placed.name));
+        return Err(format!("several directors need a {ADDRESS} to share"));
     }
     let servers = Servers {
         port: HMS_PORT,

@@ -93,7 +93,7 @@ fn options(
 ) -> Result<KuduClientOptions, String> {
     let masters: Vec<ProcessId> = masters.into_iter().map(|master| master.process).collect();
     if masters.is_empty() {
-        return Err(format!("{}: no {MASTER} to ask", placed.name));
+        return Err(format!("no {MASTER} to ask"));
     }
     let timeout = placed.config.get(keys::DEFAULT_RPC_TIMEOUT);
     let locations_live = placed.config.get(keys::TABLE_LOCATIONS_TTL);
@@ -109,7 +109,7 @@ fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let is_meant = |group: &Option<&str>| named.is_empty() || is_way_back || *group == Some(&named);
     let Some(source) = groups.filter(is_meant).find(|group| *group != own) else {
         let key = keys::HADR_KUDU_BACKUP_SOURCE.name;
-        return Err(format!("{}: {key} names no other group of {MASTER}s", placed.name));
+        return Err(format!("{key} names no other group of {MASTER}s"));
     };
     let of = |group| build.population.of_group(MASTER, group).collect();
     let source = options(of(source), placed, SOURCE)?;
@@ -121,8 +121,7 @@ fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let load = placed.load.as_ref().ok_or("a kudu-client has a load")?;
     if load.service != UPSERT || load.fresh {
-        let name = &placed.name;
-        return Err(format!("{name}: a kudu-client calls {UPSERT}, and keeps its connections"));
+        return Err(format!("a kudu-client calls {UPSERT}, and keeps its connections"));
     }
     let group = placed.group.as_deref();
     let names = build.population.serving(NAME, group);

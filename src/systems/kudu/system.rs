@@ -165,8 +165,7 @@ fn consensus(build: &mut Build<'_>, placed: &Placed) -> Result<Arc<ConsensusOpti
     let mut resources = vec![build.resource(&format!("kudu-catalog{of}"))];
     let tablet = |tablet| build.resource(&format!("kudu-tablet-{tablet}{of}"));
     resources.extend((1..=tablets).map(tablet));
-    let options = ConsensusOptions::read(&placed.config, resources);
-    Ok(Arc::new(options.map_err(|why| format!("{}: {why}", placed.name))?))
+    Ok(Arc::new(ConsensusOptions::read(&placed.config, resources)?))
 }
 
 fn master(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -184,8 +183,7 @@ fn master(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     };
     if catalog.tservers.len() < catalog.replicas {
         let (has, wants) = (catalog.tservers.len(), catalog.replicas);
-        let name = &placed.name;
-        return Err(format!("{name}: {has} tablet servers, {wants} replicas of each tablet"));
+        return Err(format!("{has} tablet servers, {wants} replicas of each tablet"));
     }
     Ok(Box::new(Master::new(MasterOptions {
         consensus: consensus(build, placed)?,

@@ -122,11 +122,11 @@ fn before<I: Interface + Clone + Send>(
     }
     let servers: Vec<_> = servers.into_iter().map(|at| at.process).collect();
     if servers.is_empty() {
-        return Err(format!("{}: no {role} behind it", placed.name));
+        return Err(format!("no {role} behind it"));
     }
     let backups = placed.config.get(keys::BACKUP);
     let backups = backups.split(',').map(str::trim).filter(|name| !name.is_empty()).map(|name| {
-        let unknown = || format!("{}: backup = \"{name}\" is no process's name", placed.name);
+        let unknown = || format!("backup = \"{name}\" is no process's name");
         population.named(name).map(|server| server.process).ok_or_else(unknown)
     });
     let options =

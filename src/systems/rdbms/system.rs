@@ -412,7 +412,7 @@ fn masterha(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let servers: Vec<Server> = servers.into_iter().map(read).collect::<Result<_, _>>()?;
     let find = |name: &String| {
         let named = population.named(name);
-        node_of(named.ok_or_else(|| format!("{}: no process is called {name}", placed.name))?)
+        node_of(named.ok_or_else(|| format!("no process is called {name}"))?)
     };
     let secondary = secondary_hosts(&placed.config).iter().map(find).collect::<Result<_, _>>()?;
     let options = MasterhaOptions::read(&placed.config, servers, secondary, !is_gtid)?;
@@ -441,7 +441,7 @@ fn patroni(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let zookeeper = build.population.serving_or_first("zookeeper", placed.group.as_deref());
     let zookeeper: Vec<_> = zookeeper.iter().map(|zk| (zk.process, CLIENT_PORT)).collect();
     if zookeeper.is_empty() {
-        return Err(format!("{}: no ZooKeeper to keep its lock in", placed.name));
+        return Err("no ZooKeeper to keep its lock in".to_owned());
     }
     let servers = || build.population.of_role(DATABASE);
     let own = servers().find(|server| placed.name == format!("patroni-{}", server.name));
@@ -463,10 +463,7 @@ fn database(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let address = build.population.serving(ADDRESS, group).first().map(|address| address.process);
     let group = GroupSettings::read(&placed.config, servers);
     if group.is_some() && placed.config.profile() != MYSQL_8_4 {
-        return Err(format!(
-            "{}: MariaDB has no group replication; the profile {} has",
-            placed.name, MYSQL_8_4.0
-        ));
+        return Err(format!("MariaDB has no group replication; the profile {} has", MYSQL_8_4.0));
     }
     let mut options = Options::read(&placed.config, resource, [source, address]);
     let mut masterha = build.population.of_role(MASTERHA);
@@ -485,7 +482,7 @@ fn database(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
 fn archive(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let servers = build.population.serving(DATABASE, placed.group.as_deref());
     if servers.is_empty() || servers.iter().any(|server| server.built_by == POSTGRESQL) {
-        return Err(format!("{}: it backs up MariaDB or MySQL, and there is none", placed.name));
+        return Err("it backs up MariaDB or MySQL, and there is none".to_owned());
     }
     let address = build.population.serving(ADDRESS, placed.group.as_deref());
     let asked = if address.is_empty() { servers } else { address };

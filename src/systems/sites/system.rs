@@ -251,7 +251,7 @@ fn impala_operations(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn P
     };
     let catalogds: Vec<_> = catalogds.into_iter().map(with_shell).collect();
     if catalogds.is_empty() {
-        return Err(format!("{}: no {CATALOGD} to look after", placed.name));
+        return Err(format!("no {CATALOGD} to look after"));
     }
     let config = &placed.config;
     let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
@@ -281,10 +281,7 @@ fn ways(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), S
         let namenodes: Vec<ServerAddress> = of(NAMENODE).map(address).collect();
         if namenodes.is_empty() {
             let key = keys::NAMESERVICES.name;
-            return Err(format!(
-                "{}: {key} names {nameservice}, which has no NameNode",
-                placed.name
-            ));
+            return Err(format!("{key} names {nameservice}, which has no NameNode"));
         }
         let names = NAMES.iter().flat_map(|(name, roles)| {
             let names = population.of_group(name, placed.group.as_deref());
@@ -300,21 +297,21 @@ fn ways(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), S
         let has_own_users = others.any(|other| home(other).as_ref() == Some(&nameservice));
         sites.push(Site { names: names.collect(), doors, has_own_users, copies, namenodes });
     }
-    let switch = Switch::read(config, site_of(build, placed.group.as_deref()));
-    Ok((switch.map_err(|why| format!("{}: {why}", placed.name))?, sites))
+    let switch = Switch::read(config, site_of(build, placed.group.as_deref()))?;
+    Ok((switch, sites))
 }
 
 /// How it calls NameNodes.
 fn policy(build: &Build<'_>, placed: &Placed) -> Result<CallPolicy, String> {
     let first = build.population.of_role(NAMENODE).next();
     let policy = first.map(|one| CallPolicy::generic(&one.config));
-    policy.ok_or_else(|| format!("{}: no NameNode to watch", placed.name))
+    policy.ok_or_else(|| "no NameNode to watch".to_owned())
 }
 
 fn gslb(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let (ways, config) = (ways(build, placed)?, &placed.config);
     if ways.1.is_empty() {
-        return Err(format!("{}: {} names no site", placed.name, keys::NAMESERVICES.name));
+        return Err(format!("{} names no site", keys::NAMESERVICES.name));
     }
     let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
     Ok(Box::new(Gslb::new(ways, policy(build, placed)?, interval, threshold.max(1))))
@@ -326,7 +323,7 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let database = |name: &String| -> Result<ProcessId, String> {
         let found = population.named(name).filter(|placed| placed.role == DATABASE);
         let found = found.map(|placed| placed.process);
-        found.ok_or_else(|| format!("{}: {name} is no database server", placed.name))
+        found.ok_or_else(|| format!("{name} is no database server"))
     };
     let promoted = listed(&config.get(keys::DATABASES));
     let others = population.of_group(ROLE, placed.group.as_deref());
@@ -335,7 +332,7 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let others: Vec<ProcessId> = others.filter(|_| asks).collect();
     if asks && others.is_empty() {
         let key = keys::SECOND_OPINION.name;
-        return Err(format!("{}: {key} needs another {ROLE} of its group", placed.name));
+        return Err(format!("{key} needs another {ROLE} of its group"));
     }
     let promoted: Vec<ProcessId> = promoted.iter().map(database).collect::<Result<_, _>>()?;
     let all = || population.of_role(DATABASE).map(|server| server.process);

@@ -132,10 +132,7 @@ pub const NOTES: [NoteSpec; 6] = [
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let load = placed.load.as_ref().ok_or("a zk-client has a load")?;
     if load.fresh {
-        return Err(format!(
-            "{}: a ZooKeeper session outlives a call: no fresh clients",
-            placed.name
-        ));
+        return Err("a ZooKeeper session outlives a call: no fresh clients".to_owned());
     }
     let pace = pace(load);
     let task = match load.service.as_str() {
@@ -143,7 +140,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         READ => Task::Read(pace),
         SHARED => Task::Share(pace),
         SESSION => Task::Brief(pace),
-        other => return Err(format!("{}: a zk-client does not call {other}", placed.name)),
+        other => return Err(format!("a zk-client does not call {other}")),
     };
     let tasks = vec![task; load.threads as usize];
     workload(build, placed, tasks)
@@ -191,7 +188,7 @@ fn workload(
     let group = if has_none { first } else { placed.group.as_deref() };
     let servers = population.serving(SERVER_ROLE, group);
     let Some(ensemble) = servers.first().map(|server| server.group.as_deref()) else {
-        return Err(format!("{}: no ZooKeeper server of its group to call", placed.name));
+        return Err("no ZooKeeper server of its group to call".to_owned());
     };
     let workload = ZkWorkload {
         shared_prefix: ensemble.map_or("/shared".to_string(), |name| format!("/shared-{name}")),

@@ -222,7 +222,7 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let me = ensemble.iter().find(|(_, process)| *process == seat.process);
     let me = me.ok_or("a server is one of the servers")?.0;
     if 255 < me.0 {
-        return Err(format!("{}: myid is at most 255", placed.name));
+        return Err("myid is at most 255".to_owned());
     }
     let span = |ms| SimDuration::from_millis(ms);
     let spans = Spans::measured(span(build.size(START_MS)), span(build.size(SHUTDOWN_MS)));
