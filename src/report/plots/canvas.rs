@@ -86,7 +86,12 @@ impl Canvas<'_> {
     }
 
     pub(super) fn dot(&self, at: (i32, i32), radius: i32, colour: RGBColor) -> Drawn {
-        self.area.draw(&Circle::new(at, radius + 1, WHITE.filled()))?;
+        self.disc(at, radius + 1, WHITE)?;
+        self.disc(at, radius, colour)
+    }
+
+    /// A dot without a white rim.
+    pub(super) fn disc(&self, at: (i32, i32), radius: i32, colour: RGBColor) -> Drawn {
         self.area.draw(&Circle::new(at, radius, colour.filled()))
     }
 

@@ -19,8 +19,10 @@ use crate::report::validate_table::word;
 
 const WIDTH: u32 = 900;
 const TOP: i32 = 60;
-const ROW: i32 = 78;
+const ROW: i32 = 98;
 const SKYLINE: i32 = 34;
+/// How far dots of one column hang down at most.
+const PILE: i32 = 22;
 const NAME: i32 = 180;
 const ENDS: (i32, i32) = (200, 700);
 const NEVER: i32 = 735;
@@ -56,12 +58,23 @@ fn spans(of: &[Seen]) -> impl Iterator<Item = SimDuration> {
     })
 }
 
+/// How many runs each column has, by its left edge, and how many the fullest.
+fn columns(of: &[Seen], scale: &Scale) -> (BTreeMap<i32, i32>, i32) {
+    let mut columns = BTreeMap::new();
+    for at in spans(of).map(|span| scale.place(span)) {
+        *columns.entry(at - (at - ENDS.0) % COLUMN).or_default() += 1;
+    }
+    let most = columns.values().copied().max().unwrap_or(1);
+    (columns, most)
+}
+
 fn draw_row(canvas: &Canvas<'_>, row: &SpanRow, top: i32) -> Drawn {
     let base = top + 8 + SKYLINE;
     canvas.text((NAME, base - 10), &row.name, Lettering::new(12, DARK, Anchor::Right))?;
     let (verdict, colour) = (word(row.verdict), verdict_colour(row.verdict));
     canvas.text((TEXT, base - 10), verdict, Lettering::new(12, colour, Anchor::Left))?;
-    let p = format!("p = {:.3}", row.spans.distance.p);
+    let p = row.spans.distance.p;
+    let p = if p < 0.001 { "p < 0.001".to_owned() } else { format!("p = {p:.3}") };
     canvas.text((TEXT, base + 6), &p, Lettering::new(11, MIDDLE, Anchor::Left))?;
 
     let all = || spans(&row.spans.simulated).chain(spans(&row.spans.measured));
@@ -71,20 +84,19 @@ fn draw_row(canvas: &Canvas<'_>, row: &SpanRow, top: i32) -> Drawn {
         for (at, label) in scale.marks() {
             canvas.line((at, base), (at, base + 4), (MIDDLE, 1))?;
             let below = Lettering::new(10, MIDDLE, Anchor::Middle);
-            canvas.text((at, base + 26), &label, below)?;
+            canvas.text((at, base + PILE + 24), &label, below)?;
         }
-        let mut columns = BTreeMap::<i32, i32>::new();
-        for span in spans(&row.spans.simulated) {
-            *columns.entry((scale.place(span) - ENDS.0) / COLUMN).or_default() += 1;
-        }
-        let most = columns.values().copied().max().unwrap_or(1);
-        for (column, count) in columns {
-            let left = ENDS.0 + column * COLUMN;
+        let (simulated, most) = columns(&row.spans.simulated, &scale);
+        for (left, count) in simulated {
             let height = (SKYLINE * count / most).max(1);
             canvas.fill((left, base - height), (left + COLUMN - 1, base), COLOURS[0])?;
         }
-        for span in spans(&row.spans.measured) {
-            canvas.dot((scale.place(span), base + 11), 3, COLOURS[1])?;
+        let (measured, most) = columns(&row.spans.measured, &scale);
+        for (left, count) in measured {
+            for rank in 0..count {
+                let down = (COLUMN * rank).min(PILE * rank / (most - 1).max(1));
+                canvas.disc((left + 2, base + 8 + down), 2, COLOURS[1])?;
+            }
         }
     }
     let never = |of: &[Seen]| of.iter().filter(|seen| **seen == Seen::Never).count();
