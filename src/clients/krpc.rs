@@ -61,6 +61,7 @@ pub enum Packet<S: Service> {
 
 impl<S: Service> Interface for Krpc<S> {
     const NAME: &'static str = S::NAME;
+    const PINGPONG: bool = true;
     type Message = Packet<S>;
 
     fn kind(packet: &Packet<S>) -> &'static str {

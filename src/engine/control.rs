@@ -100,6 +100,7 @@ impl World {
         self.fault_on(host);
         self.core.net.disturb(host, |net| &mut net.frozen, true);
         self.turn_all(host, Life::Stopped);
+        self.core.lose_acknowledgements();
         self.core.flows_path_changed();
     }
 
@@ -152,7 +153,9 @@ impl World {
     pub fn silence(&mut self, host: HostId, silent: bool) {
         self.fault_on(host);
         self.core.net.disturb(host, |net| &mut net.silent, silent);
-        if !silent {
+        if silent {
+            self.core.lose_acknowledgements();
+        } else {
             self.core.causes.healed(self.core.event, Healed::Host(host));
         }
         self.heal_paths();
@@ -166,6 +169,7 @@ impl World {
         (net.misnamed, net.moves) = (true, net.moves + 1);
         self.core.net.count_disturbances();
         self.core.leave_behind(host);
+        self.core.lose_acknowledgements();
     }
 
     /// Everybody has heard of the host's new address.
@@ -178,6 +182,7 @@ impl World {
     pub fn cut(&mut self, from: &[HostId], to: &[HostId], both: bool) -> CutId {
         self.fault_on(from.first().copied().unwrap_or_default());
         let cut = self.core.net.cut(Between::new(from, to, both));
+        self.core.lose_acknowledgements();
         self.core.flows_path_changed();
         cut
     }

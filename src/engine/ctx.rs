@@ -233,11 +233,6 @@ impl<'a> Ctx<'a> {
         self.core.process_at(conn.peer().end)
     }
 
-    /// The mean time there and back, as `TCP_INFO` tells it; losses and queues are not in it.
-    pub fn round_trip(&self, conn: Conn) -> SimDuration {
-        self.core.round_trip(conn.slot())
-    }
-
     /// Sends. A dead connection shows as an event, or has shown.
     #[inline(always)]
     pub fn send<I: Interface>(&mut self, conn: Conn, message: I::Message) {
@@ -251,6 +246,9 @@ impl<'a> Ctx<'a> {
 
     #[inline(always)]
     fn send_message<I: Interface>(&mut self, conn: Conn, message: I::Message, gate: Option<Gate>) {
+        if let trips @ 1.. = I::round_trips_before(&message) {
+            self.core.go_back_and_forth(conn, trips, self.work_done());
+        }
         let (spoken, bytes) = (self.core.interface_of(conn), I::bytes(&message));
         let message = self.core.slabs.put::<I>(spoken, message);
         if gate.is_none() && self.is_plain() {

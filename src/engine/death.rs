@@ -112,6 +112,7 @@ impl Core {
         }
         self.hosts[host.index()].was_running = running;
         self.forget_unsent(host);
+        self.lose_acknowledgements();
         self.forget_tables(host);
         self.flows_path_changed();
     }

@@ -214,6 +214,9 @@ pub trait Interface: 'static {
     const NAME: &'static str;
     /// Whether its servers set `SO_KEEPALIVE`: they hear of a client that left without a word.
     const KEEPS_ALIVE: bool = false;
+    /// Whether its clients ask, and are mostly answered within 40 ms: Linux then lets an
+    /// acknowledgement wait so long for the answer (`inet_csk_in_pingpong_mode`).
+    const PINGPONG: bool = false;
     /// What travels.
     type Message: Clone + Send + 'static;
     /// The message's kind, upstream's name of the call: what a census counts.
@@ -224,6 +227,11 @@ pub trait Interface: 'static {
     /// because of it.
     fn is_quiet(_message: &Self::Message) -> bool {
         false
+    }
+    /// If it stands for several questions in turn: how many were answered before the last one.
+    /// It is under way for so many mean round trips more.
+    fn round_trips_before(_message: &Self::Message) -> u16 {
+        0
     }
     /// Whether it asks or answers, so that a critical path finds from an answer to its question.
     fn turn(_message: &Self::Message) -> Option<Turn> {

@@ -57,6 +57,7 @@ trait AnySlab: Any + Send {
     fn is_quiet(&self, index: u32) -> bool;
     fn turn(&self, index: u32) -> Option<Turn>;
     fn keeps_alive(&self) -> bool;
+    fn is_pingpong(&self) -> bool;
 }
 
 impl<I: Interface> AnySlab for Slab<I> {
@@ -82,6 +83,9 @@ impl<I: Interface> AnySlab for Slab<I> {
     }
     fn keeps_alive(&self) -> bool {
         I::KEEPS_ALIVE
+    }
+    fn is_pingpong(&self) -> bool {
+        I::PINGPONG
     }
 }
 
@@ -136,6 +140,10 @@ impl Slabs {
 
     pub(super) fn keeps_alive(&self, interface: InterfaceId) -> bool {
         self.slabs[interface.index()].keeps_alive()
+    }
+
+    pub(super) fn is_pingpong(&self, interface: InterfaceId) -> bool {
+        self.slabs[interface.index()].is_pingpong()
     }
 
     /// Keeps a message, whose interface is probably this one.

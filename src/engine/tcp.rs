@@ -14,6 +14,7 @@ mod neighbour;
 mod probe;
 mod retransmit;
 mod segments;
+mod timer;
 
 use std::collections::VecDeque;
 

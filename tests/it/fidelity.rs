@@ -66,7 +66,7 @@ const GROUPS: [&[&str]; 17] = [
         "patient-jn-majority-stop",
     ],
     &["zk2-follower-kill", "zk2-follower-poweroff", "zk2-leader-kill", "zk2-cut"],
-    &["db-moved-160ms", "db-moved-800ms"],
+    &["db-moved-160ms", "db-moved-800ms", "db-power-loss"],
 ];
 
 /// Rows that disagree, and whose reason docs/FIDELITY.md or docs/fidelity/ states: an experiment,

@@ -118,6 +118,19 @@ fn a_far_database_costs_a_round_trip_for_each_statement_of_a_real_metastore() {
     assert_eq!((far - near + 50) / 100, real.count() as u64 + UNSEEN);
 }
 
+/// Each statement that a message stands for is answered at once, so one is always under way.
+#[test]
+fn nobody_is_left_waiting_for_a_far_database_that_has_lost_its_power() {
+    for ms in (3_000..9_000).step_by(370) {
+        let faults = format!(
+            "fault=[{{ kind = 'delay', target = 'db1', by = '30ms', at = '0s', for = '10s' }}, \
+            {{ kind = 'power-loss', target = 'db1', at = '{ms}ms', until = 'never' }}, \
+            {{ kind = 'admin', command = 'database-promote', arguments = ['db2'], at = '10s' }}]"
+        );
+        assert!(silence_ms(&[&faults]) < 25_000, "lost after {ms} ms");
+    }
+}
+
 /// Its pool asks after 1.2 and 2.0 s, counted from its next call.
 #[test]
 fn who_connects_while_the_address_moves_waits_for_the_next_syn() {

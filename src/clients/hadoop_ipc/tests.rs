@@ -191,22 +191,21 @@ const fn secs(s: u64) -> SimDuration {
 #[test]
 fn a_silent_host_costs_a_call_in_flight_its_rpc_timeout() {
     let timeout = code(LocalFailure::SocketTimeout);
-    for (rpc_timeout, ends, how) in [
-        (5, 6_000, timeout),
-        (45, 46_000, timeout),
-        (60, 61_100, timeout),
-        (61, 121_100, timeout),
-        (120, 121_100, timeout),
-        // 3.3.6: the ping at 61 s is the first byte that TCP cannot deliver; 924.6 s later it
-        // gives up.
-        (0, 985_700, code(LocalFailure::ConnectionTimedOut)),
-    ] {
+    let ended = |rpc_timeout| {
         let policy = STOCK.with_rpc_timeout(secs(rpc_timeout));
         let mut stage = Stage::new(&[(1_000, SILENT, policy)]);
         stage.advance(2_000);
         stage.world.silence(stage.server_host, true);
-        assert_eq!(stage.ended(1_200), [(0, how, ends)], "{rpc_timeout} s");
+        stage.ended(1_200)
+    };
+    for (rpc_timeout, ends) in
+        [(5, 6_000), (45, 46_000), (60, 61_100), (61, 121_100), (120, 121_100)]
+    {
+        assert_eq!(ended(rpc_timeout), [(0, timeout, ends)], "{rpc_timeout} s");
     }
+    // 3.3.6: the ping at 61 s is the first byte that TCP cannot deliver; it gives up 939 s later.
+    let given_up = code(LocalFailure::ConnectionTimedOut);
+    assert!(matches!(ended(0)[..], [(0, how, 998_700..1_001_000)] if how == given_up));
 }
 
 /// S27: "a busy connection never times out a single stuck call"; any byte starts the wait anew,

@@ -30,6 +30,7 @@ pub trait RpcInterface: Clone + 'static {
 /// What the engine carries.
 impl<P: RpcInterface> Interface for P {
     const NAME: &'static str = P::PROTOCOL;
+    const PINGPONG: bool = true;
     type Message = Rpc<P>;
 
     fn kind(message: &Rpc<P>) -> &'static str {

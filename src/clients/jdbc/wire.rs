@@ -68,7 +68,7 @@ pub enum Statement {
 
 impl Statement {
     /// Whether it is about the server, not about rows or a session.
-    pub const fn is_of_manager(self) -> bool {
+    const fn is_of_manager(self) -> bool {
         matches!(
             self,
             Statement::Status
@@ -214,6 +214,7 @@ impl Interface for MySql {
     const NAME: &'static str = "MySql";
     // MariaDB's and MySQL's `vio_keepalive`, PostgreSQL's `pq_init`.
     const KEEPS_ALIVE: bool = true;
+    const PINGPONG: bool = true;
     type Message = Packet;
 
     fn kind(packet: &Packet) -> &'static str {
@@ -264,6 +265,11 @@ impl Interface for MySql {
             | Packet::Ack(_)
             | Packet::Backup(_) => 40, // files flow beside it
         }
+    }
+
+    fn round_trips_before(packet: &Packet) -> u16 {
+        let Packet::Query(statement, count) = packet else { return 0 };
+        if statement.is_of_manager() { 0 } else { count.saturating_sub(1) }
     }
 
     fn turn(packet: &Packet) -> Option<Turn> {

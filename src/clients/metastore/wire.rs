@@ -152,6 +152,7 @@ pub enum HmsMessage {
 
 impl Interface for ThriftHiveMetastore {
     const NAME: &'static str = "ThriftHiveMetastore";
+    const PINGPONG: bool = true;
     type Message = HmsMessage;
 
     fn kind(message: &HmsMessage) -> &'static str {

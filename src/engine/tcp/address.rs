@@ -3,7 +3,7 @@
 //! Here: who has it, and what becomes of connections when it moves.
 //! Never here: who decides that it moves.
 //! Modelled on: `ip addr add` and a gratuitous ARP, as keepalived does it; the new holder's kernel
-//! resets what it does not know. Who only waits for an answer sends nothing, and is told nothing.
+//! resets what it does not know. Who has nothing to send again is told nothing.
 
 use super::Core;
 use crate::engine::id::ProcessId;
@@ -123,6 +123,10 @@ impl Core {
             }
             if !self.conns[slot].established {
                 self.through.push(Through { address, slot, generation }); // it may move again
+            }
+            let [asks, answers] = &self.conns[slot].streams;
+            if self.awaits_acknowledgement(slot) && answers.last_arrival <= self.now {
+                self.goes_unacknowledged(slot, 0, asks.sent);
             }
             // The old holder's end stays where it is, and nobody hears it any more.
             self.drop_stalled(slot, 1);

@@ -16,7 +16,7 @@ use crate::engine::net::LinkOptions;
 use crate::engine::process::{Conn, Port};
 use crate::engine::time::{SimDuration, SimTime};
 
-/// First retransmission; doubles.
+/// `TCP_RTO_MIN`.
 pub(super) const RTO_MIN: SimDuration = SimDuration::from_millis(200);
 
 /// A stream from one end to the other. What a healthy stream does not need lies apart.

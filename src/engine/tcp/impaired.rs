@@ -5,9 +5,7 @@
 //! Modelled on: Linux TCP as `retransmit`. A process hears nothing of a packet that came twice.
 //! Left out: fast retransmission (a loss always costs a time-out), the congestion window.
 
-use super::connection::RTO_MIN;
 use super::other;
-use super::retransmit::RTO_MAX;
 use crate::engine::core::Core;
 use crate::engine::dice::Purpose;
 use crate::engine::event::{Kind, Segment};
@@ -42,25 +40,26 @@ impl Core {
         if matches!(segment.kind, Kind::Connected | Kind::Refused) {
             return late; // lost with the request that it answers: `loses_handshake`
         }
-        let mut timeout = RTO_MIN;
+        let mut timer = None;
         for retry in 0..RETRIES {
             let word = noise.decide(LOSS, number * (RETRIES + 1) + retry).first();
             if !self.net.loses(path, self.now + late, word) {
                 break;
             }
-            late += timeout;
-            timeout = timeout.times(2).min(RTO_MAX);
+            let timer = timer.get_or_insert_with(|| self.backoff((slot, from), self.now + late));
+            late = timer.advance().since(self.now);
         }
         late
     }
 
-    /// The mean latency of both ways, with what delays them now.
-    pub(in crate::engine) fn round_trip(&self, slot: usize) -> SimDuration {
-        let [there, back] = [0, 1].map(|from| {
-            let link = self.net.link(self.conns[slot].streams[from].link);
-            link.latency.mean() + self.net.delay(self.path_of(slot, from), u64::MAX / 2)
-        });
-        there + back
+    /// The mean latency from one end, with what delays it now.
+    pub(super) fn one_way(&self, slot: usize, from: usize) -> SimDuration {
+        let link = self.net.link(self.conns[slot].streams[from].link);
+        link.latency.mean() + self.net.delay(self.path_of(slot, from), u64::MAX / 2)
+    }
+
+    pub(super) fn round_trip(&self, slot: usize) -> SimDuration {
+        self.one_way(slot, 0) + self.one_way(slot, 1)
     }
 
     /// How much longer the n-th request to connect takes.

@@ -24,6 +24,7 @@ struct Talk;
 
 impl Interface for Talk {
     const NAME: &'static str = "Talk";
+    const PINGPONG: bool = true;
     type Message = Word;
     fn kind(word: &Word) -> &'static str {
         match word {
@@ -110,6 +111,8 @@ impl Process for Slow {
             ctx.arm(SimDuration::from_millis(300), Tag::new(0));
         } else if let (Input::Timer(_), Some(conn)) = (input, self.1) {
             ctx.send::<Talk>(conn, Word::Ask(2));
+        } else if let Input::Connection(_, ConnEvent::Reset) = input {
+            tell(ctx, RESET, 0);
         }
     }
 }
@@ -157,7 +160,10 @@ fn stage(asks: u32) -> Stage {
 
 fn stage_of(latency_ms: u64, caller: impl Fn(ProcessId) -> Box<dyn Process>) -> Stage {
     let latency = SimDuration::from_millis(latency_ms);
-    let rack = LinkOptions::of(crate::engine::Latency::Fixed(latency));
+    stage_over(LinkOptions::of(crate::engine::Latency::Fixed(latency)), caller)
+}
+
+fn stage_over(rack: LinkOptions, caller: impl Fn(ProcessId) -> Box<dyn Process>) -> Stage {
     let mut world = World::new(7, LinkClasses { rack, ..LinkClasses::default() });
     let site = world.add_site("dc1");
     let rack = world.add_rack("a", site);
@@ -257,7 +263,7 @@ fn a_lossy_path_is_late_and_loses_nothing() {
     assert!([0, 1, 3, 7, 15].contains(&(connected / 1_000)), "as SYNs are: {connected}");
 }
 
-/// Sent again after 0.2, 0.6, 1.4, 3 and 6.2 s.
+/// Sent again after 0.2, 0.4, 0.8, 1.7, 3.3 and 6.7 s.
 #[test]
 fn what_is_sent_again_after_a_loss_has_ended_arrives() {
     let at = |ms| SimTime::START + SimDuration::from_millis(ms);
@@ -268,7 +274,7 @@ fn what_is_sent_again_after_a_loss_has_ended_arrives() {
     stage.world.impair(between, Impairment::Loss { ppm: 999_999 }, Some(at(5_000)));
     stage.world.advance(at(6_000));
     assert_eq!(stage.world.drain_notes().count(), 1);
-    stage.world.advance(at(7_000));
+    stage.world.advance(at(7_300));
     assert_eq!(stage.world.drain_notes().count(), 1);
 }
 
@@ -290,8 +296,8 @@ fn who_is_not_acknowledged_falls_silent_and_at_last_gives_up() {
     let (served, given_up) = cut_for(8);
     let (through, later) = served.split_at(served.partition_point(|at| *at < 8_000));
     assert!((4..=5).contains(&through.len()) && through.iter().all(|at| *at <= 200), "{served:?}");
-    assert!((12_800..13_500).contains(&later[0]) && given_up.is_empty(), "{served:?}");
-    assert_eq!(cut_for(1_000).1, [(0, 2_003 + 200 + 924_600)]);
+    assert!((13_200..13_800).contains(&later[0]) && given_up.is_empty(), "{served:?}");
+    assert!(matches!(cut_for(1_000).1[..], [(0, 940_000..944_000)]));
 }
 
 impl Stage {
@@ -305,9 +311,47 @@ impl Stage {
     }
 }
 
+/// As `docs/findings/retransmission.py` finds it. The server stops just before a question arrives;
+/// later its host loses power, and boots.
+#[test]
+fn who_has_asked_within_40_ms_of_a_power_loss_asks_again_and_is_reset() {
+    let is_reset = |mut stage: Stage, arrives_ms: u64, later_ms: u64| {
+        let ([_, host], [_, server]) = (stage.hosts, stage.processes);
+        stage.until(arrives_ms - 1).stop(server);
+        stage.until(arrives_ms + later_ms).power_off(host);
+        stage.until(2_000).power_on(host, SimDuration::from_secs(1), false);
+        !of(RESET, &stage.told()).is_empty()
+    };
+    let twice = || stage_of(1, |server| Box::new(Slow(server, None)));
+    assert!(is_reset(twice(), 303, 35));
+    assert!(!is_reset(twice(), 303, 50), "it was acknowledged without an answer");
+    assert!(!is_reset(twice(), 310, 5), "it was answered");
+    assert!(!is_reset(stage(1), 1_003, 35), "a first question is acknowledged at once");
+}
+
+/// As `docs/findings/silent_neighbour.py` finds it: behind 107 s come 134 or 160 s, not 214.
+#[test]
+fn a_neighbour_that_answers_nobody_is_asked_again_each_27_or_53_s() {
+    let again_s = |silent_ms: u64| {
+        let mut link = LinkClasses::default().rack;
+        link.unreachable_after = Some(SimDuration::from_secs(3));
+        let mut stage = stage_over(link, |server| Box::new(Steady(Caller(server, 0), None)));
+        let [_, host] = stage.hosts;
+        stage.until(silent_ms).silence(host, true);
+        stage.until(silent_ms + 115_000).silence(host, false);
+        let served = of(SERVED, &stage.told());
+        let (_, at) = served.iter().find(|(_, at)| 100_000 < *at).expect("it is back");
+        (at + 1_000 - silent_ms) / 1_000
+    };
+    let (soon, late): (Vec<_>, Vec<_>) =
+        (2_025..12_000).step_by(500).map(again_s).partition(|at| (132..=134).contains(at));
+    assert!(!soon.is_empty() && !late.is_empty(), "{soon:?} {late:?}");
+    assert!(late.iter().all(|at| (159..=161).contains(at)), "{late:?}");
+}
+
 /// As `docs/findings/closed_socket.py` finds it. The second question is asked into the cut.
 #[test]
-fn a_closed_socket_sends_for_the_last_time_after_51_s() {
+fn a_closed_socket_sends_for_the_last_time_after_54_s() {
     let served = |is_killed: bool, healed_ms| {
         let mut stage = stage_of(1, |server| Box::new(Slow(server, None)));
         let ([one, other], [caller, _]) = (stage.hosts, stage.processes);

@@ -68,7 +68,8 @@ impl Core {
         arrivals.map(|stream| stream.last_arrival).max().unwrap_or(SimTime::START)
     }
 
-    fn reachable(&self, by: HostId, of: HostId, heard: SimTime) -> SimDuration {
+    /// How long an address counts as known.
+    pub(super) fn reachable(&self, by: HostId, of: HostId, heard: SimTime) -> SimDuration {
         let [by, of] = [by, of].map(|host| &self.hosts[host.index()].name);
         let noise = Noise::of(self.address(&format!("host:{by}")), REACHABLE, entity(of));
         let word = noise.at(heard.as_nanos()).first();

@@ -1,24 +1,19 @@
 //! Retransmission: what cannot arrive waits, and is sent again when the path is open.
 //!
 //! Here: stalled streams, the backed-off retransmission after a heal, a thaw, giving up.
-//! Never here: connecting, closing, what is delivered in order (`tcp`).
-//! Modelled on: Linux TCP: RTO 0.2 s doubling to 120 s, `tcp_retries2` 15;
-//! `docs/findings/closed_socket.py`.
+//! Never here: connecting, closing, what is delivered in order (`tcp`); when it is due (`timer`).
+//! Modelled on: Linux TCP: `tcp_retries2` 15; `docs/findings/closed_socket.py`.
 
-use super::connection::RTO_MIN;
 use super::{end_of, split};
 use crate::engine::core::Core;
-use crate::engine::dice::below;
 use crate::engine::event::{Event, Kind, Segment};
 use crate::engine::id::HostId;
 use crate::engine::process::{ConnEvent, Slot};
 use crate::engine::time::{SimDuration, SimTime};
 
-/// `TCP_RTO_MAX`.
-pub(super) const RTO_MAX: SimDuration = SimDuration::from_secs(120);
-/// `tcp_retries2` 15: the hypothetical 924.6 s of ip-sysctl.
+/// `tcp_retries2` 15: the hypothetical 924.6 s of ip-sysctl. The next time-out sees it.
 const GIVE_UP_AFTER: SimDuration = SimDuration::from_millis(924_600);
-/// `tcp_orphan_retries` 0, which means 8: a closed socket sends for the last time after 51 s, and
+/// `tcp_orphan_retries` 0, which means 8: a closed socket sends for the last time after 54 s, and
 /// is gone when the next time would come.
 const FORGOTTEN_AFTER: SimDuration = SimDuration::from_secs(102);
 
@@ -59,14 +54,16 @@ impl Core {
     /// waits at its hypervisor, whatever becomes of the socket.
     pub(super) fn plan_giving_up(&mut self, slot: usize, side: usize) {
         let is_kept = self.net.hosts[self.path_of(slot, side)[1].index()].frozen;
-        let connection = &mut self.conns[slot];
-        let span = if connection.open[side] || is_kept { GIVE_UP_AFTER } else { FORGOTTEN_AFTER };
-        let waiting = connection.streams[side].waiting();
-        let (at, planned) = ((waiting.since + span).max(self.now), waiting.give_up.take());
+        let waiting = self.conns[slot].streams[side].waiting();
+        let (since, planned) = (waiting.since, waiting.give_up.take());
+        let at = match self.conns[slot].open[side] || is_kept {
+            true => self.backoff((slot, side), since).first_from(since + GIVE_UP_AFTER),
+            false => since + FORGOTTEN_AFTER,
+        };
         if planned.is_none_or(|handle| !self.list.cancel(handle)) {
             self.conns[slot].pending += 1;
         }
-        let handle = self.schedule(at, Event::GiveUp { end: end_of(slot, side) });
+        let handle = self.schedule(at.max(self.now), Event::GiveUp { end: end_of(slot, side) });
         self.conns[slot].streams[side].waiting().give_up = Some(handle);
     }
 
@@ -115,23 +112,16 @@ impl Core {
 
     fn plan_retransmission(&mut self, end: u32) {
         let (slot, side) = split(end);
-        let stream = &self.conns[slot].streams[side];
-        let Some(waiting) = &stream.waiting else { return };
+        let Some(waiting) = &self.conns[slot].streams[side].waiting else { return };
         let since = waiting.since;
         let idle = waiting.retransmit.is_none() && !waiting.stalled.is_empty();
         if !idle || !self.has_path(slot) {
             return;
         }
-        let mut rto = RTO_MIN;
-        let mut at = since + rto;
-        while at < self.now {
-            rto = rto.times(2).min(RTO_MAX);
-            at = at + rto;
+        let at = self.backoff((slot, side), since).first_from(self.now);
+        if at < since + GIVE_UP_AFTER {
+            self.retransmit_at(at, end);
         }
-        // Up to 5 % later: timer slack and the smoothed round trip.
-        let word = stream.noise.at(u64::MAX - u64::from(stream.sent)).first();
-        let late = below(word, at.since(since).as_nanos() / 20 + 1);
-        self.retransmit_at(at + SimDuration::from_nanos(late), end);
     }
 
     pub(in crate::engine) fn on_retransmit(&mut self, end: u32) {

@@ -132,6 +132,16 @@ impl Core {
         self.transmit((slot, side), Kind::Data, message.index, gate.max(self.led_by(slot)));
     }
 
+    /// What is sent `at` that time is under way for so many round trips more.
+    pub(in crate::engine) fn go_back_and_forth(&mut self, conn: Conn, trips: u16, at: SimTime) {
+        let (slot, side) = (conn.slot(), conn.side());
+        if self.conns.get(slot).is_some_and(|found| found.generation == conn.generation) {
+            let span = self.round_trip(slot).times(trips.into()) + self.one_way(slot, side);
+            let stream = &mut self.conns[slot].streams[side];
+            stream.last_arrival = stream.last_arrival.max(at + span);
+        }
+    }
+
     /// A message that somebody lay in wait for.
     fn meet_with(&mut self, mishap: Mishap, conn: Conn, (message, gate): (Slot, EventId)) {
         let (slot, side) = (conn.slot(), conn.side());

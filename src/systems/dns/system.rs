@@ -42,7 +42,7 @@ pub(super) const NAME_MOVED: MarkSpec = MarkSpec {
 /// DNS.
 pub const SYSTEM: System = System {
     name: "dns",
-    model_version: 2,
+    model_version: 3,
     roles: &[&ROLES],
     interfaces: &[&[InterfaceSpec {
         name: "DNS",

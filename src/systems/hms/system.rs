@@ -72,7 +72,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The Metastore.
 pub const SYSTEM: System = System {
     name: "hms",
-    model_version: 11,
+    model_version: 12,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {

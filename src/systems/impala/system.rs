@@ -192,7 +192,7 @@ fn rules(build: &Build<'_>) -> Rules {
 /// Impala.
 pub const SYSTEM: System = System {
     name: "impala",
-    model_version: 13,
+    model_version: 14,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {

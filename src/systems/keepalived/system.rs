@@ -76,7 +76,7 @@ pub const REAL_SERVER_UP: NoteSpec =
 /// Keepalived.
 pub const SYSTEM: System = System {
     name: "keepalived",
-    model_version: 2,
+    model_version: 3,
     roles: &[&ROLES],
     interfaces: &[&[InterfaceSpec {
         name: "VRRP",

@@ -108,7 +108,7 @@ const SIZES: [SizeSpec; 2] = [
 /// Kudu.
 pub const SYSTEM: System = System {
     name: "kudu",
-    model_version: 9,
+    model_version: 10,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {

@@ -67,7 +67,7 @@ pub const UP: NoteSpec =
 /// The load balancer.
 pub const SYSTEM: System = System {
     name: "proxy",
-    model_version: 3,
+    model_version: 4,
     roles: &[&ROLES],
     interfaces: &[&[InterfaceSpec {
         name: "HaproxyStats",

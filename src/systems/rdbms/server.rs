@@ -370,7 +370,7 @@ impl Node {
                     let halves = if statement == Statement::Set { 1 } else { 2 }; // as measured
                     let halves = halves * u64::from(count) * self.slowness(ctx);
                     ctx.work(self.options.statement_work.scaled(halves, 2));
-                    self.execute(conn, statement, count.into(), ctx);
+                    self.execute(conn, statement, ctx);
                 }
                 Packet::Dump { after, term } => self.on_dump(conn, (after, term), ctx),
                 Packet::Ack(position) => self.on_ack(position, ctx),
@@ -428,17 +428,13 @@ impl Node {
         }
     }
 
-    /// A statement that stands for `count`, each of which would have crossed the network.
-    fn execute(&mut self, conn: Conn, statement: Statement, count: u64, ctx: &mut Ctx<'_>) {
+    fn execute(&mut self, conn: Conn, statement: Statement, ctx: &mut Ctx<'_>) {
         let Some(Session { trx, .. }) = self.sessions.get(&conn).copied() else { return };
         let reads =
             matches!(statement, Statement::Read(_) | Statement::Scan(..) | Statement::Stale(..));
         if self.writable && reads {
             let (resource, term) = (self.options.resource, Term(self.term));
             ctx.note(Fact::RoleServed { resource, term, position: Position(self.last) });
-        }
-        if 1 < count && !statement.is_of_manager() {
-            ctx.wait(ctx.round_trip(conn).times(count - 1));
         }
         let reply = match statement {
             Statement::Ping | Statement::Set => Reply::Done,
@@ -567,7 +563,7 @@ impl Node {
             ctx.cancel(limit);
             match is_left {
                 true => self.ends_session(conn, ctx),
-                false => self.execute(conn, statement, 1, ctx),
+                false => self.execute(conn, statement, ctx),
             }
         }
     }

@@ -204,7 +204,7 @@ const RETURN: CommandSpec = CommandSpec {
 /// Failover to another site.
 pub const SYSTEM: System = System {
     name: "sites",
-    model_version: 5,
+    model_version: 6,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -302,7 +302,7 @@ fn ways(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), S
 }
 
 /// How it calls NameNodes.
-fn policy(build: &Build<'_>, placed: &Placed) -> Result<CallPolicy, String> {
+fn policy(build: &Build<'_>) -> Result<CallPolicy, String> {
     let first = build.population.of_role(NAMENODE).next();
     let policy = first.map(|one| CallPolicy::generic(&one.config));
     policy.ok_or_else(|| "no NameNode to watch".to_owned())
@@ -314,7 +314,7 @@ fn gslb(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
         return Err(format!("{} names no site", keys::NAMESERVICES.name));
     }
     let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
-    Ok(Box::new(Gslb::new(ways, policy(build, placed)?, interval, threshold.max(1))))
+    Ok(Box::new(Gslb::new(ways, policy(build)?, interval, threshold.max(1))))
 }
 
 fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -347,7 +347,7 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         interval: config.get(keys::CHECK_INTERVAL),
         threshold: config.get(keys::THRESHOLD).max(1),
         preparations: config.get(keys::PREPARATIONS),
-        policy: policy(build, placed)?,
+        policy: policy(build)?,
     };
     Ok(Box::new(SiteFailover::new(plan, People::read(config))))
 }

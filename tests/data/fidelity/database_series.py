@@ -1,7 +1,7 @@
 """Many failovers of a semi-synchronous MariaDB under two Metastores of Hive 4.0.1.
 
-Usage: database_series.py WORK RUNS. WORK is a new folder; it gets a file for each experiment, in
-the format of `hadr validate`, and calls.jsonl with every call. A run takes ten seconds.
+Usage: database_series.py WORK RUNS [EXPERIMENT...]. WORK is a new folder; it gets a file for each
+experiment, in the format of `hadr validate`, and calls.jsonl with every call. A run takes 10 to 15 s.
 Needs root, Maven, a JDK 17, mariadb-server, iproute2, arping and PyMySQL.
 """
 import atexit, json, os, socket, statistics, subprocess, sys, time
@@ -9,9 +9,11 @@ from pathlib import Path
 
 import pymysql
 
-# Seconds from the kill: the dead primary's host gives the address up, the other one takes it.
-EXPERIMENTS = {"db-moved-160ms": (0.1, 0.16), "db-moved-800ms": (0.6, 0.8)}
-BEFORE_S, BEHIND_S, RESOLUTION_S = 3, 5, 0.5
+# Seconds from the kill: the dead primary's host gives the address up, the other one takes it, the
+# load ends. And whether that host's cable is pulled before the kill.
+EXPERIMENTS = {"db-moved-160ms": (0.1, 0.16, 5, False), "db-moved-800ms": (0.6, 0.8, 5, False),
+               "db-power-loss": (1.0, 1.2, 7, True)}
+BEFORE_S, RESOLUTION_S = 3, 0.5
 JARS = ["org.apache.hive:hive-standalone-metastore-server:4.0.1",
         "com.mysql:mysql-connector-j:8.0.33"]
 JARS += [f"org.apache.hadoop:hadoop-{part}:3.3.6"
@@ -126,11 +128,14 @@ def silence(made):
 
 
 def fail_over(name, primary, replica):
-    load(PORTS, 3, BEFORE_S + BEHIND_S)
+    *moves_s, behind_s, is_silent = EXPERIMENTS[name]
+    load(PORTS, 3, BEFORE_S + behind_s)
     time.sleep(BEFORE_S)
+    if is_silent:
+        sh(f"ip link set {primary.name} nomaster")
     killed = time.monotonic()
     primary.process.kill()
-    leaves, takes = (killed + seconds for seconds in EXPERIMENTS[name])
+    leaves, takes = (killed + seconds for seconds in moves_s)
     time.sleep(max(0, leaves - time.monotonic()))
     sh(f"ip -n {primary.name} addr del {ADDRESS}/32 dev eth0")
     left = time.monotonic()
@@ -138,7 +143,11 @@ def fail_over(name, primary, replica):
     time.sleep(max(0, takes - time.monotonic()))
     replica.take_address()
     note = {"left_s": round(left - killed, 3), "taken_s": round(time.monotonic() - killed, 3)}
-    made = calls(killed)
+    if is_silent:  # who still waits would do so for hours; a host that boots has no old sockets
+        time.sleep(killed + behind_s + 0.5 - time.monotonic())
+        sh(f"ss -tK dst {ADDRESS} && ss -N {primary.name} -taK")
+        sh(f"ip link set {primary.name} master series")
+    made = [call for call in calls(killed) if not is_silent or call[3] < behind_s]
     replica.ask("STOP SLAVE")  # it was writable all along, and its source is dead
     primary.start()
     primary.follow(replica, position)
@@ -147,7 +156,7 @@ def fail_over(name, primary, replica):
     note["failed"] = sorted({call[4] for call in made} - {"ok"})
     each = [silence([call for call in made if call[0] == thread]) for thread in range(3)]
     line = {"outage_s": silence(made), "clients_s": {"hms-ddl": each},
-            "resolution_s": RESOLUTION_S, "watched_s": BEHIND_S, "note": note}
+            "resolution_s": RESOLUTION_S, "watched_s": behind_s, "note": note}
     for file, value in (name, line), ("calls", [name, made]):
         with open(f"{file}.jsonl", "a") as out:
             print(json.dumps(value), file=out)
@@ -168,7 +177,9 @@ Path("log4j2.properties").write_text(
     "appender.e.type=Console\nappender.e.name=e\nappender.e.target=SYSTEM_ERR\n"
     "rootLogger.level=warn\nrootLogger.appenderRef.e.ref=e\n")
 os.environ["JAVA_TOOL_OPTIONS"] = "-Dlog4j.configurationFile=log4j2.properties"
-sh(f"ip link add series up type bridge && ip addr add {NET}254/24 dev series")
+# Without an address of its own a bridge takes a port's, and forgets its neighbours with that port.
+sh("ip link add series up address 02:00:00:00:00:01 type bridge")
+sh(f"ip addr add {NET}254/24 dev series")
 atexit.register(sh, "ip link del series")
 pair = [Database(1), Database(2)]
 pair[1].follow(pair[0], pair[0].position())
@@ -181,7 +192,7 @@ for port in PORTS:
     metastore(port, False)
     load([port], 3, 15), calls()
 for _ in range(int(sys.argv[2])):
-    for name in EXPERIMENTS:
+    for name in sys.argv[3:] or EXPERIMENTS:
         for port in PORTS:  # no pool begins with the dead connections of the run before
             load([port], 3, 1), calls()
         fail_over(name, *pair)

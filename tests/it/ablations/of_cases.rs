@@ -138,9 +138,9 @@ pub(super) const ABLATIONS: &[Ablation] = &[
     Ablation {
         of: "hms: round trips",
         dropped: "a message crosses the network once, whatever it stands for",
-        file: "src/systems/rdbms/server.rs",
-        at: "if «1 < count» &&",
-        instead: "false",
+        file: "src/clients/jdbc/wire.rs",
+        at: "if «statement.is_of_manager()» {",
+        instead: "true",
         test: "a_far_database_costs_a_round_trip_for_each_statement_of_a_real_metastore",
     },
     Ablation {

@@ -9,6 +9,22 @@ use super::Ablation;
 pub(super) const ABLATIONS: &[Ablation] = &[
     Ablation {
         of: "Engine: TCP",
+        dropped: "the time-out doubles although nobody has the address",
+        file: "src/engine/tcp/timer.rs",
+        at: "&& «self.last() < self.stale_from» {",
+        instead: "true",
+        test: "a_neighbour_that_answers_nobody_is_asked_again_each_27_or_53_s",
+    },
+    Ablation {
+        of: "Engine: TCP",
+        dropped: "a timer goes off with the next tick, however long it is",
+        file: "src/engine/tcp/timer.rs",
+        at: "while «63 * step <= timeout» {",
+        instead: "false",
+        test: "segments_are_sent_again_when_linux_was_seen_to",
+    },
+    Ablation {
+        of: "Engine: TCP",
         dropped: "a connection that nobody answers is never given up",
         file: "src/engine/tcp/retransmit.rs",
         at: "if «std::mem::replace(&mut self.conns[slot].open[side], false)» {",
@@ -22,6 +38,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         at: "Kind::Data && «!self.has_path(slot)» {",
         instead: "false",
         test: "who_is_not_acknowledged_falls_silent_and_at_last_gives_up",
+    },
+    Ablation {
+        of: "Engine: acknowledgements",
+        dropped: "a question is acknowledged as it arrives",
+        file: "src/engine/tcp/probe.rs",
+        at: "&& «self.slabs.is_pingpong(*interface)»",
+        instead: "false",
+        test: "who_has_asked_within_40_ms_of_a_power_loss_asks_again_and_is_reset",
     },
     Ablation {
         of: "Engine: order of simultaneous events",

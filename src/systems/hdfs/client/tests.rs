@@ -293,7 +293,7 @@ fn without_an_rpc_timeout_old_connections_wait_for_tcp() {
     stage.advance(1_000);
     let ends = stage.caught();
     assert_eq!(ends.len(), 4, "{ends:?}");
-    assert!(ends.iter().all(|end| (924_600..924_800).contains(end)), "{ends:?}");
+    assert!(ends.iter().all(|end| (937_600..940_000).contains(end)), "{ends:?}");
 }
 
 /// 5.2: "attempt at the standby (0 s), StandbyException, sleep 0.5 to 1.5 s, refused at the dead

@@ -1,0 +1,114 @@
+//! Timer: when a kernel sends again what nobody acknowledges.
+//!
+//! Here: the tail loss probe, the time-out that doubles, the wheel that rounds each of them up.
+//! Never here: what is sent, and whether it arrives (`retransmit`, `impaired`).
+//! Modelled on: Linux at 250 Hz: `tcp_schedule_loss_probe`, `__tcp_set_rto`, `calc_wheel_index`;
+//! `tcp_ld_RTO_revert`; `retransmission.py` and `silent_neighbour.py` of `docs/findings`.
+//! Left out: the variance of round trips; the probe that follows several segments at once.
+
+use super::connection::RTO_MIN;
+use crate::engine::core::Core;
+use crate::engine::dice::{Noise, Purpose, below};
+use crate::engine::time::{SimDuration, SimTime};
+
+const UPTIME: Purpose = Purpose::named("engine/uptime");
+
+/// `TCP_RTO_MAX`.
+const RTO_MAX: SimDuration = SimDuration::from_secs(120);
+const JIFFY_NS: u64 = 4_000_000;
+/// The step of the wheel's level for [`RTO_MAX`]: no more of a host's uptime matters.
+const STEP_MAX_NS: u64 = 512 * JIFFY_NS;
+
+/// The retransmission timer of a segment that is not acknowledged.
+pub(super) struct Backoff {
+    uptime_ns: u64,
+    jiffies: u64,
+    rto_jiffies: u64,
+    has_probed: bool,
+    /// The first copy from then on has the neighbour probed in vain. Of each later one the kernel
+    /// hears that nobody has the address, and takes its doubling back (RFC 6069).
+    stale_from: SimTime,
+}
+
+impl Backoff {
+    fn new(sent: SimTime, round_trip: SimDuration, uptime_ns: u64) -> Backoff {
+        let jiffies = (sent.as_nanos() + uptime_ns) / JIFFY_NS;
+        let rto_jiffies = (RTO_MIN + round_trip).as_nanos().div_ceil(JIFFY_NS);
+        Backoff { uptime_ns, jiffies, rto_jiffies, has_probed: false, stale_from: SimTime::NEVER }
+    }
+
+    fn last(&self) -> SimTime {
+        SimTime::from_nanos(self.jiffies * JIFFY_NS - self.uptime_ns)
+    }
+
+    /// When it goes off next.
+    pub(super) fn advance(&mut self) -> SimTime {
+        let timeout = self.rto_jiffies.min(RTO_MAX.as_nanos() / JIFFY_NS);
+        // A level of the wheel takes 63 of its steps; those of the next are eight times as long.
+        let mut step = 1;
+        while 63 * step <= timeout {
+            step *= 8;
+        }
+        if std::mem::replace(&mut self.has_probed, true) && self.last() < self.stale_from {
+            self.rto_jiffies = 2 * timeout;
+        }
+        self.jiffies = (self.jiffies + timeout + 1).next_multiple_of(step);
+        self.last()
+    }
+
+    /// When it first goes off, from `earliest` on.
+    pub(super) fn first_from(mut self, earliest: SimTime) -> SimTime {
+        loop {
+            let at = self.advance();
+            if earliest <= at {
+                return at;
+            }
+        }
+    }
+}
+
+impl Core {
+    /// Of what one end has sent then. All sockets of a host share its wheel.
+    pub(super) fn backoff(&self, (slot, from): (usize, usize), sent: SimTime) -> Backoff {
+        let [by, to] = self.path_of(slot, from);
+        let word = Noise::of(self.address(&self.hosts[by.index()].name), UPTIME, 0).at(0).first();
+        let mut timer = Backoff::new(sent, self.round_trip(slot), below(word, STEP_MAX_NS));
+        if self.net.link(self.conns[slot].streams[from].link).unreachable_after.is_some() {
+            timer.stale_from = sent + self.reachable(by, to, sent);
+        }
+        timer
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Milliseconds behind the first copy, the least and the most of 40 connections, as
+    /// `docs/findings/retransmission.py` has printed them. At the last one they were given up.
+    const SEEN: [[u64; 17]; 2] = [
+        [
+            204, 412, 824, 1_656, 3_321, 6_624, 13_280, 26_592, 52_986, 106_239, 212_731, 333_563,
+            454_395, 575_227, 696_058, 816_891, 937_723,
+        ],
+        [
+            212, 420, 860, 1_692, 3_355, 6_862, 13_519, 26_830, 54_940, 108_188, 214_684, 335_516,
+            456_348, 577_185, 698_015, 818_844, 939_680,
+        ],
+    ];
+
+    #[test]
+    fn segments_are_sent_again_when_linux_was_seen_to() {
+        let timer =
+            |ms: u64| Backoff::new(SimTime::START, SimDuration::from_micros(50), ms * 1_000_000);
+        let mut timers: Vec<Backoff> = (0..2_048).map(timer).collect();
+        for (least, most) in SEEN[0].into_iter().zip(SEEN[1]) {
+            let due = timers.iter_mut().map(|timer| timer.advance().as_nanos() / 1_000_000);
+            let (first, last) = due.fold((u64::MAX, 0), |(a, b), ms| (a.min(ms), b.max(ms)));
+            // Forty do not reach the ends of a range, and whoever watches is late at times.
+            let slack = (most - least) / 10 + 5;
+            assert!(first.abs_diff(least) <= slack, "{first} ms for {least}");
+            assert!(last.abs_diff(most) <= slack, "{last} ms for {most}");
+        }
+    }
+}
