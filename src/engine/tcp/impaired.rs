@@ -1,6 +1,6 @@
 //! Impaired: what an impaired path does to a connection.
 //!
-//! Here: what is lost is sent again, each time after twice as long; a narrow link is queued for.
+//! Here: what is lost is sent again when its `timer` says; a narrow link is queued for.
 //! Never here: what ails a path (`impair`), what waits for one that is cut (`retransmit`).
 //! Modelled on: Linux TCP as `retransmit`. A process hears nothing of a packet that came twice.
 //! Left out: fast retransmission (a loss always costs a time-out), the congestion window.

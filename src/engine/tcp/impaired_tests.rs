@@ -113,6 +113,23 @@ impl Process for Slow {
             ctx.send::<Talk>(conn, Word::Ask(2));
         } else if let Input::Connection(_, ConnEvent::Reset) = input {
             tell(ctx, RESET, 0);
+        } else if let Input::Connection(_, ConnEvent::TimedOut) = input {
+            tell(ctx, GIVEN_UP, 0);
+        }
+    }
+}
+
+/// A server that takes this address so many milliseconds after its start.
+#[derive(Clone)]
+struct Holder(ProcessId, u64);
+
+impl Process for Holder {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        Server.step(input, ctx);
+        if input == Input::Started && self.1 != 0 {
+            ctx.arm(SimDuration::from_millis(self.1), Tag::new(0));
+        } else if matches!(input, Input::Started | Input::Timer(_)) {
+            ctx.take_address(self.0);
         }
     }
 }
@@ -327,6 +344,52 @@ fn who_has_asked_within_40_ms_of_a_power_loss_asks_again_and_is_reset() {
     assert!(!is_reset(twice(), 303, 50), "it was acknowledged without an answer");
     assert!(!is_reset(twice(), 310, 5), "it was answered");
     assert!(!is_reset(stage(1), 1_003, 35), "a first question is acknowledged at once");
+}
+
+/// Who was acknowledged has nothing to send, and waits for ever.
+#[test]
+fn whatever_keeps_an_acknowledgement_away_lets_the_asker_give_up() {
+    type Blow = fn(&mut World, HostId, HostId);
+    let blows: [(&str, bool, Blow); 6] = [
+        ("cut", true, |world, asks, serves| _ = world.cut(&[asks], &[serves], true)),
+        ("way back", true, |world, asks, serves| _ = world.cut(&[serves], &[asks], false)),
+        ("way there", false, |world, asks, serves| _ = world.cut(&[asks], &[serves], false)),
+        ("freeze", true, |world, _, serves| world.freeze(serves)),
+        ("silence", true, |world, _, serves| world.silence(serves, true)),
+        ("new address", true, |world, _, serves| world.move_address(serves)),
+    ];
+    for (name, keeps_it_away, blow) in blows {
+        let gives_up = [35, 50].map(|later_ms| {
+            let mut stage = stage_of(1, |server| Box::new(Slow(server, None)));
+            let ([asks, serves], [_, server]) = (stage.hosts, stage.processes);
+            stage.until(302).stop(server);
+            blow(stage.until(303 + later_ms), asks, serves);
+            stage.until(400_000);
+            !of(GIVEN_UP, &stage.told()).is_empty()
+        });
+        assert_eq!(gives_up, [keeps_it_away, false], "{name}");
+    }
+}
+
+#[test]
+fn who_has_just_asked_a_living_holder_is_reset_by_the_next_one() {
+    let is_reset = [335, 350].map(|taken_ms| {
+        let mut world = World::new(7, LinkClasses::default());
+        let site = world.add_site("dc1");
+        let rack = world.add_rack("a", site);
+        let [address, one, two, caller] = ["vip", "one", "two", "caller"].map(|name| {
+            let host = world.add_host(name, rack, HostOptions::default());
+            world.reserve(name, host, ProcessOptions::default())
+        });
+        world.install(one, Box::new(Holder(address, 0)));
+        world.install(two, Box::new(Holder(address, taken_ms)));
+        world.install(caller, Box::new(Slow(address, None)));
+        let processes = [caller, one];
+        let mut stage = Stage { hosts: processes.map(|one| world.host_of(one)), world, processes };
+        stage.until(299).stop(one);
+        !of(RESET, &stage.told()).is_empty()
+    });
+    assert_eq!(is_reset, [true, false]);
 }
 
 /// As `docs/findings/silent_neighbour.py` finds it: behind 107 s come 134 or 160 s, not 214.
