@@ -28,6 +28,8 @@ pub enum What {
         from: ProcessId,
         /// Its place at rest, the same from sending to arrival.
         place: u32,
+        /// Its connection's number, the same at both ends.
+        conn: u32,
         /// Whether it asked or answered.
         turn: Option<Turn>,
     },
@@ -121,7 +123,7 @@ pub struct Stretch {
     pub process: ProcessId,
     /// What happened.
     pub what: What,
-    /// The event only found a gate that had opened earlier; this is the time since.
+    /// The event only found a gate that had opened after the onset; this is the time since.
     pub after_gate: bool,
 }
 
@@ -252,6 +254,12 @@ impl Causes {
             if cause.at <= onset {
                 break;
             }
+            if at <= gate {
+                // Whoever opened it was not asked to, even if somebody has asked meanwhile.
+                gate = EventId(0);
+                questions.clear();
+                heard_last.clear();
+            }
             if let Some(reached) = questions.iter().position(|question| at <= *question) {
                 questions.truncate(reached); // with whatever was asked for its sake
             }
@@ -265,15 +273,7 @@ impl Causes {
             let reached = cause.reached().filter(|_| cause.gate <= cause.cause);
             let is_detour = reached.is_some_and(|(by, whom)| heard_last.get(&by) != Some(&whom));
             gate = if is_detour { gate } else { gate.max(cause.gate) };
-            let after_gate = earlier < gate && gate < at;
-            let next = if after_gate { gate } else { earlier };
-            if gate >= at || after_gate {
-                gate = EventId(0);
-            }
-            if after_gate {
-                questions.clear(); // whoever opened it was not asked
-                heard_last.clear();
-            }
+            let next = if gate < at { earlier.max(gate) } else { earlier };
             let from = self.get(next).map_or(onset, |earlier| earlier.at.max(onset));
             path.stretches.push(Stretch {
                 from,
@@ -281,7 +281,7 @@ impl Causes {
                 event: at,
                 process: cause.process,
                 what: cause.what,
-                after_gate,
+                after_gate: earlier < next && onset < from,
             });
             at = next;
         }
@@ -292,18 +292,23 @@ impl Causes {
 
     /// Where the question arrived that an event brought the answer to. Most answers come soon.
     fn question_of(&self, answer: EventId, cause: &Cause) -> Option<EventId> {
-        let What::Message { interface, from, turn: Some(Turn::Answers(number)), .. } = cause.what
-        else {
+        let What::Message { interface, from, conn, turn: Some(turn), .. } = cause.what else {
             return None;
         };
+        // Each thread of a pool has a connection, and counts its questions by itself.
+        let (number, asked_over) = match turn {
+            Turn::Asks(_) => return None,
+            Turn::Answers(number) => (number, Some(conn)),
+            Turn::CallsBack(number) => (number, None),
+        };
         let is_question = |other: &Cause| {
-            let What::Message { interface: over, from: by, turn: Some(turn), .. } = other.what
-            else {
+            let What::Message { interface: spoken, from: by, conn, turn, .. } = other.what else {
                 return false;
             };
             other.process == from
-                && turn == Turn::Asks(number)
-                && (over, by) == (interface, cause.process)
+                && turn == Some(Turn::Asks(number))
+                && (spoken, by) == (interface, cause.process)
+                && asked_over.is_none_or(|over| over == conn)
         };
         let before = usize::try_from(answer.0 - self.first).ok()?;
         let found = (0..before).rev().find(|at| self.kept.get(*at).is_some_and(is_question))?;
@@ -395,7 +400,7 @@ mod tests {
     #[test]
     fn the_path_leaves_a_blind_wait_at_the_gate_that_had_opened() {
         let (interface, from) = (InterfaceId(0), ProcessId(1));
-        let message = What::Message { interface, kind: "ok", from, place: 0, turn: None };
+        let message = What::Message { interface, kind: "ok", from, place: 0, conn: 0, turn: None };
         let mut causes = Causes::default();
         causes.start(EventId(1), SimTime::START, 5);
         for cause in [
@@ -425,12 +430,11 @@ mod tests {
     fn a_phase_ends_beside_the_path_where_a_slower_answer_decides() {
         let mut causes = Causes::default();
         causes.start(EventId(1), SimTime::START, 5);
-        let elsewhere = |event| Cause { process: ProcessId(1), ..event };
         for cause in [
             event(1, 0, 0, What::Fault),
             event(2, 1, 0, What::Worked),
             event(4, 2, 0, What::Worked),
-            elsewhere(event(5, 2, 0, What::Worked)),
+            at_server(event(5, 2, 0, What::Worked)),
             event(6, 4, 0, What::Worked),
         ] {
             causes.record(cause);
@@ -450,29 +454,64 @@ mod tests {
     /// answer waits for the end of that, but not even its beginning would have helped.
     #[test]
     fn before_its_question_nothing_explains_an_answer() {
-        let (client, server) = (ProcessId(0), ProcessId(1));
-        let message = |from, turn| What::Message {
-            interface: InterfaceId(0),
-            kind: "",
-            from,
-            place: 0,
-            turn: Some(turn),
-        };
-        let mut causes = Causes::default();
-        causes.start(EventId(1), SimTime::START, 5);
-        for cause in [
+        let events = walk(&[
             event(1, 0, 0, What::Fault),
-            Cause { process: server, ..event(2, 0, 0, What::Started) },
+            at_server(event(2, 0, 0, What::Started)),
             event(5, 1, 0, What::Timer(Tag::new(1))),
-            Cause { process: server, ..event(6, 3, 0, message(client, Turn::Asks(7))) },
-            event(9, 2, 0, message(server, Turn::Answers(7))),
-        ] {
-            causes.record(cause);
-        }
-        let onset = SimTime::START + SimDuration::from_secs(1);
-        let path = causes.critical_path(EventId(5), onset);
-        let events: Vec<u64> = path.stretches.iter().map(|stretch| stretch.event.0).collect();
+            at_server(event(6, 3, 0, message(0, Turn::Asks(7)))),
+            event(9, 2, 0, message(0, Turn::Answers(7))),
+        ]);
         assert_eq!(events, [3, 4, 5]);
+    }
+
+    /// The server gets ready from 2 to 8, and holds a question of 6 so long.
+    #[test]
+    fn a_question_that_waits_at_a_gate_does_not_explain_its_opening() {
+        let events = walk(&[
+            event(1, 0, 0, What::Fault),
+            at_server(event(2, 0, 0, What::Started)),
+            event(5, 1, 0, What::Timer(Tag::new(1))),
+            at_server(event(6, 3, 0, message(0, Turn::Asks(7)))),
+            at_server(event(8, 2, 0, What::Timer(Tag::new(2)))),
+            event(9, 5, 5, message(0, Turn::Answers(7))),
+        ]);
+        assert_eq!(events, [2, 5, 6]);
+    }
+
+    /// Two threads ask, at 2 and at 6, and each calls its question 7.
+    #[test]
+    fn an_answer_is_to_the_question_of_its_own_connection() {
+        let answered = |answer| {
+            walk(&[
+                event(1, 0, 0, What::Fault),
+                at_server(event(2, 1, 0, message(0, Turn::Asks(7)))),
+                event(5, 1, 0, What::Timer(Tag::new(1))),
+                at_server(event(6, 3, 0, message(1, Turn::Asks(7)))),
+                event(9, 2, 0, answer),
+            ])
+        };
+        assert_eq!(answered(message(0, Turn::Answers(7))), [2, 5]);
+        assert_eq!(answered(message(1, Turn::Answers(7))), [3, 4, 5]);
+        assert_eq!(answered(message(2, Turn::CallsBack(7))), [3, 4, 5]);
+    }
+
+    fn at_server(event: Cause) -> Cause {
+        Cause { process: ProcessId(1), ..event }
+    }
+
+    fn message(conn: u32, turn: Turn) -> What {
+        let from = ProcessId(u32::from(!matches!(turn, Turn::Asks(_))));
+        let (interface, turn) = (InterfaceId(0), Some(turn));
+        What::Message { interface, kind: "", from, place: 0, conn, turn }
+    }
+
+    /// The path from the first of these to the last.
+    fn walk(events: &[Cause]) -> Vec<u64> {
+        let mut causes = Causes::default();
+        causes.start(EventId(1), SimTime::START, events.len());
+        events.iter().for_each(|cause| causes.record(*cause));
+        let path = causes.critical_path(EventId(events.len() as u64), events[0].at);
+        path.stretches.iter().map(|stretch| stretch.event.0).collect()
     }
 
     #[test]

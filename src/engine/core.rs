@@ -396,11 +396,12 @@ impl Core {
                 tag,
                 waited: SimDuration::from_micros(bound.detail.into()),
             },
-            Input::Connection(_, ConnEvent::Message(slot)) => What::Message {
+            Input::Connection(conn, ConnEvent::Message(slot)) => What::Message {
                 interface: slot.interface,
                 kind: self.slabs.kind(slot),
                 from: ProcessId(bound.detail),
                 place: slot.index,
+                conn: conn.end >> 1,
                 turn: self.slabs.turn(slot),
             },
             Input::Connection(_, ConnEvent::Connected) => What::Connected(ProcessId(bound.detail)),

@@ -236,7 +236,8 @@ impl<'a> Ctx<'a> {
     /// Sends. A dead connection shows as an event, or has shown.
     #[inline(always)]
     pub fn send<I: Interface>(&mut self, conn: Conn, message: I::Message) {
-        self.send_message::<I>(conn, message, None);
+        let gate = I::gate(&message);
+        self.send_message::<I>(conn, message, gate);
     }
 
     /// Sends an answer and names the gate that decided it.

@@ -138,7 +138,7 @@ impl Armed {
                 false
             }
             Some(Turn::Answers(number)) => self.asked.remove(&(conn, number)),
-            None => false,
+            Some(Turn::CallsBack(_)) | None => false,
         }
     }
 }

@@ -237,6 +237,10 @@ pub trait Interface: 'static {
     fn turn(_message: &Self::Message) -> Option<Turn> {
         None
     }
+    /// The gate of its sender that it names whoever sends it, as if by `Ctx::send_gated`.
+    fn gate(_message: &Self::Message) -> Option<Gate> {
+        None
+    }
 }
 
 /// Question and answer between two processes have the same number.
@@ -244,6 +248,8 @@ pub trait Interface: 'static {
 pub enum Turn {
     /// A question.
     Asks(u32),
-    /// Its answer.
+    /// Its answer, over the same connection.
     Answers(u32),
+    /// Its answer, over any connection between the two.
+    CallsBack(u32),
 }

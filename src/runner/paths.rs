@@ -10,11 +10,11 @@ use super::record::Phase;
 use crate::collections::OrdMap;
 use crate::engine::cause::{CriticalPath, Stretch, Unkept, What};
 use crate::engine::id::EventId;
-use crate::engine::time::SimDuration;
+use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
-use crate::measure::ServiceMeasure;
+use crate::measure::{Outage, ServiceMeasure};
 use crate::oracle::Gap;
-use crate::scenario::vocabulary::{REPAIR, STILL_FAILING};
+use crate::scenario::vocabulary::{LATENT, REPAIR, STILL_FAILING};
 use crate::systems::{Operations, Registry};
 
 /// No packet is under way for so long: one was sent again.
@@ -77,20 +77,27 @@ impl Paths<'_> {
             gaps.push(Gap::Unseen { what: format!("the critical path of {service}: {why}") });
         }
         let last = self.registry.services().find(|spec| spec.name == service);
-        self.cut(&path, last.map_or("rest", |spec| spec.last_phase))
+        self.cut(&path, measure, last.map_or("rest", |spec| spec.last_phase))
     }
 
-    fn cut(&self, path: &CriticalPath, last: &'static str) -> Vec<Phase> {
+    fn cut(&self, path: &CriticalPath, measure: &ServiceMeasure, last: &'static str) -> Vec<Phase> {
         let ends = self.registry.phase_ends();
         let phases = path.phases(|mark| ends.get(&mark).copied(), last);
         let mut named: Vec<(&str, String, SimDuration)> = Vec::new();
         for phase in &phases {
-            let both_think = |one: &Stretch, next: &Stretch| self.thinks(one) && self.thinks(next);
-            for run in phase.stretches.chunk_by(both_think) {
-                let span = run[run.len() - 1].to.since(run[0].from);
-                if 1 < run.len() && STILL_FAILING_MIN <= span {
-                    let label = "earlier requests fail or are late".to_string();
-                    named.push((STILL_FAILING, label, span));
+            let mut rest = &phase.stretches[..];
+            while let Some(first) = rest.first() {
+                let run;
+                (run, rest) = rest.split_at(self.keeps_pace(rest, measure.noticeable).max(1));
+                let (from, to) = (first.from, run[run.len() - 1].to);
+                // Not each lull between time-outs: they would cut a phase into dozens.
+                let matters = *first == phase.stretches[0] || phase.span <= to.since(from).times(2);
+                if 1 < run.len() && STILL_FAILING_MIN <= to.since(from) && matters {
+                    let (name, label) = match is_mostly_down(measure, from, to) {
+                        true => (STILL_FAILING, "earlier requests fail or are late"),
+                        false => (LATENT, "earlier requests are served"),
+                    };
+                    named.push((name, label.to_string(), to.since(from)));
                     continue;
                 }
                 named.extend(run.iter().map(|stretch| {
@@ -110,6 +117,20 @@ impl Paths<'_> {
             Phase { name: phase[0].0.to_string(), span, parts }
         });
         phases.collect()
+    }
+
+    /// How many of the first stretches are a load at its own pace: the times between its requests,
+    /// and between those no request that took noticeably long.
+    fn keeps_pace(&self, stretches: &[Stretch], noticeable: SimDuration) -> usize {
+        let mut count = 0;
+        for (at, stretch) in stretches.iter().enumerate() {
+            if self.thinks(stretch) {
+                count = at + 1;
+            } else if count == 0 || noticeable < stretch.to.since(stretches[count].from) {
+                break;
+            }
+        }
+        count
     }
 
     /// Whether it is the time from one request of a load to the next.
@@ -149,4 +170,11 @@ impl Paths<'_> {
             What::Fault => "until the fault's end".to_string(), // of many, perhaps
         }
     }
+}
+
+/// Whether outages fill half of that time.
+fn is_mostly_down(measure: &ServiceMeasure, from: SimTime, to: SimTime) -> bool {
+    let within = |one: &Outage| one.to.clamp(from, to).since(one.from.clamp(from, to));
+    let down = measure.outages.iter().fold(SimDuration::ZERO, |sum, one| sum + within(one));
+    to.since(from) <= down.times(2)
 }

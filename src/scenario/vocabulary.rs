@@ -46,6 +46,8 @@ pub const REPAIR: &str = "repair";
 /// The phase before the request that ends an outage was even made. Earlier ones failed or were
 /// late; why, this path does not say.
 pub const STILL_FAILING: &str = "still failing";
+/// The same where requests were mostly served: none had met what the fault has left.
+pub const LATENT: &str = "latent";
 
 /// A name and what it means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -171,7 +173,7 @@ impl Vocabulary {
             notes: registry.notes().map(|note| word(note.name, note.phrase)).collect(),
             phases: (registry.phase_ends().into_values())
                 .chain(registry.services().map(|service| service.last_phase))
-                .chain([REPAIR, STILL_FAILING])
+                .chain([REPAIR, STILL_FAILING, LATENT])
                 .collect(),
             messages: registry.messages().map(|(name, _)| name).collect(),
             services: registry

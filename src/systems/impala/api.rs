@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Interface, Port, Turn};
+use crate::engine::process::{Gate, Interface, Port, Turn};
 use crate::history::NoteName;
 use crate::protocols::gossip::phi;
 use crate::protocols::gossip::swim::{self, Packet};
@@ -33,11 +33,20 @@ pub const GOSSIP_PORT: Port = Port(7946);
 /// `hs2_port`
 pub const HS2_PORT: Port = Port(21050);
 
+/// A process has what the active catalogd knows since its last reset: that one first, then a
+/// statestored, then a coordinator that waits for the topic.
+pub const HAS_CATALOG: Gate = Gate::named("impala/has-catalog");
+/// The active catalogd has ended a statestored's connection: heartbeats before explain nothing.
+pub const CATALOGD_HUNG_UP: Gate = Gate::named("statestore/catalogd-hung-up");
+
 /// What every message takes; topics are small.
 const BYTES: u32 = 200;
 
 macro_rules! interface {
-    ($(#[$doc:meta])* $name:ident($message:ident) { $($pattern:pat => $kind:literal),+ $(,)? }) => {
+    (
+        $(#[$doc:meta])* $name:ident($message:ident) { $($pattern:pat => $kind:literal),+ $(,)? }
+        $(gates { $($gated:pat => $gate:ident),+ $(,)? })?
+    ) => {
         $(#[$doc])*
         #[derive(Clone, Copy, Debug)]
         pub struct $name;
@@ -58,6 +67,10 @@ macro_rules! interface {
             fn bytes(_message: &$message) -> u32 {
                 BYTES
             }
+
+            $(fn gate(message: &$message) -> Option<Gate> {
+                None$(.or(matches!(message, $gated).then_some($gate)))+
+            })?
 
             fn turn(message: &$message) -> Option<Turn> {
                 message.turn()
@@ -136,6 +149,12 @@ interface! {
         SubscriberMessage::UpdateCatalogd(..) => "UpdateCatalogd",
         SubscriberMessage::UpdateStatestoredRole(..) => "UpdateStatestoredRole",
         SubscriberMessage::Heard => "heard",
+    }
+    gates {
+        SubscriberMessage::UpdateCatalog { .. } => HAS_CATALOG,
+        SubscriberMessage::HasCatalog { published: 1.., .. } => HAS_CATALOG,
+        SubscriberMessage::Updated { publishes: true, .. } => HAS_CATALOG,
+        SubscriberMessage::UpdateCatalogd(..) => CATALOGD_HUNG_UP,
     }
 }
 
@@ -389,7 +408,7 @@ impl ControlMessage {
         }
         Some(match self {
             ControlMessage::Execute { query, .. } => Turn::Asks(number(query)),
-            ControlMessage::Report { query, .. } => Turn::Answers(number(query)),
+            ControlMessage::Report { query, .. } => Turn::CallsBack(number(query)),
             ControlMessage::Executing(..)
             | ControlMessage::TransmitData(_)
             | ControlMessage::EndDataStream(_)
@@ -409,6 +428,7 @@ interface! {
         Sql::Done(..) => "done",
         Sql::Failed(_) => "error",
     }
+    gates { Sql::Done(..) => HAS_CATALOG }
 }
 
 /// What a client wants.
@@ -462,6 +482,7 @@ interface! {
         CatalogMessage::InStandbyMode => "CATALOG_IN_STANDBY_MODE",
         CatalogMessage::Failed => "error",
     }
+    gates { CatalogMessage::Done(..) | CatalogMessage::Tables(..) => HAS_CATALOG }
 }
 
 /// What they say.

@@ -7,8 +7,9 @@
 
 use super::admission::Admission;
 use super::api::{
-    CatalogMessage, ControlMessage, ControlService, HS2_PORT, ImpalaAdmin, ImpalaCommand,
-    ImpalaHiveServer2, KRPC_PORT, QueryId, Sql, Statement, StatestoreSubscriber, SubscriberMessage,
+    CatalogMessage, ControlMessage, ControlService, HAS_CATALOG, HS2_PORT, ImpalaAdmin,
+    ImpalaCommand, ImpalaHiveServer2, KRPC_PORT, QueryId, Sql, Statement, StatestoreSubscriber,
+    SubscriberMessage,
 };
 use super::catalog::{Catalog, Catalogd, Planned};
 use super::catalog_calls::{CatalogCalls, For};
@@ -120,7 +121,10 @@ impl Impalad {
     /// `Frontend::WaitForCatalog`: nobody is served before it knows of a catalogd.
     fn look_for_catalog(&mut self, ctx: &mut Ctx<'_>) {
         let catalog = self.catalog.as_ref().filter(|_| self.subscriber.has_topics());
-        self.is_ready |= catalog.is_none_or(Catalog::is_ready);
+        if !self.is_ready && catalog.is_none_or(Catalog::is_ready) {
+            self.is_ready = true;
+            ctx.open_gate(HAS_CATALOG);
+        }
         if self.is_ready && (self.gossip.is_some() || !self.subscriber.has_topics()) {
             self.open(ctx);
         }

@@ -11,7 +11,7 @@
 
 use std::collections::VecDeque;
 
-use super::api::{CatalogMessage, Delta, Known};
+use super::api::{CatalogMessage, Delta, HAS_CATALOG, Known};
 use super::catalog::{Catalogd, Needs, Planned};
 use super::catalog_calls::For;
 use crate::collections::OrdMap;
@@ -118,6 +118,7 @@ impl ImpaladCatalog {
     pub(super) fn update(&mut self, delta: &Delta, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
         if delta.reset != self.reset && delta.reset != 0 {
             self.reset = delta.reset;
+            ctx.open_gate(HAS_CATALOG);
             self.early.retain(|(reset, _)| delta.reset == *reset);
             self.tables = self.early.iter().map(|(_, table)| (*table, Known::Name)).collect();
         }

@@ -105,6 +105,12 @@ pub const GOSSIPED: MarkSpec = MarkSpec {
     ends_phase: Some("membership removal"),
     meaning: "a daemon that gossips takes another one off its own list of members",
 };
+/// The active catalogd is given up.
+pub const CATALOGD_GONE: MarkSpec = MarkSpec {
+    name: "statestore/catalogd-gone",
+    ends_phase: Some("detection"),
+    meaning: "a statestored takes the active catalogd for dead, and names another one",
+};
 /// A catalogd serves.
 pub const CATALOG_ACTIVE: MarkSpec = MarkSpec {
     name: "catalogd/serves",
@@ -255,7 +261,7 @@ pub const SYSTEM: System = System {
         default: 10_000,
         meaning: "tables that a catalogd lists before it serves",
     }]],
-    marks: &[&[ACTIVE, REMOVED, GOSSIPED, CATALOG_ACTIVE, BLACKLISTED]],
+    marks: &[&[ACTIVE, REMOVED, GOSSIPED, CATALOGD_GONE, CATALOG_ACTIVE, BLACKLISTED]],
     notes: &[
         &[GONE, MISSES, TAKES_OVER, YIELDS, RESET, CAUGHT_UP, BLACKLISTS, CANCELLED],
         &[WITHOUT_FILE, WITHOUT_PARTITION],

@@ -283,7 +283,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "impala: start of a coordinator",
         dropped: "it opens its port before it has heard of a catalogd",
         file: "src/systems/impala/daemon.rs",
-        at: "self.is_ready |= «catalog.is_none_or(Catalog::is_ready)»;",
+        at: "if !self.is_ready && «catalog.is_none_or(Catalog::is_ready)» {",
         instead: "true",
         test: "scenarios/cases/impala/coordinators-wait-for-the-catalog.toml",
     },

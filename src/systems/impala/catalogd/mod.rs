@@ -12,7 +12,7 @@ mod threads;
 
 use std::collections::VecDeque;
 
-use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService};
+use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService, HAS_CATALOG};
 use super::subscriber::Subscriber;
 use super::system::{CATALOG_ACTIVE, CAUGHT_UP, RESET};
 use super::topic::Topic;
@@ -261,6 +261,7 @@ impl Catalogd {
         self.awaited = 0;
         self.to_load.extend(self.threads.loads()); // they may be older than the list
         self.begin_topic(ctx);
+        ctx.open_gate(HAS_CATALOG);
         for conn in std::mem::take(&mut self.invalidates) {
             let done = CatalogMessage::Done(self.subscriber.topic.reset(), HmsResponse::Done);
             ctx.send::<CatalogService>(conn, done);
@@ -282,6 +283,7 @@ impl Catalogd {
         {
             self.standing = Standing::Serves(term);
             ctx.mark(CATALOG_ACTIVE.mark());
+            ctx.open_gate(HAS_CATALOG);
         }
         match self.standing {
             Standing::Serves(_) => self.listing.is_none(),

@@ -5,7 +5,7 @@
 //! Modelled on: Impala `Statestore::GetMinSubscriberTopicVersion`, topic `catalog-update`.
 //! Left out: updates that would say nothing to a coordinator.
 
-use super::super::api::{Delta, SubscriberMessage};
+use super::super::api::{Delta, HAS_CATALOG, SubscriberMessage};
 use super::super::call::Called;
 use super::{Statestored, TOPIC};
 use crate::engine::ctx::Ctx;
@@ -76,6 +76,9 @@ impl Statestored {
             if counts && delta.reset != 0 && (is_newer || delta.reset != self.catalog.reset()) {
                 if !is_newer {
                     self.subscribers.values_mut().for_each(|other| other.catalog = 0);
+                }
+                if delta.reset != self.catalog.reset() {
+                    ctx.open_gate(HAS_CATALOG);
                 }
                 self.catalog.take(*published, delta);
                 for other in self.subscribers.keys().copied().collect::<Vec<_>>() {

@@ -16,11 +16,11 @@ mod shared;
 use std::sync::Arc;
 
 use super::api::{
-    Load, Registration, STATESTORE_HA_PORT, STATESTORE_PORT, StatestoreHaService,
+    CATALOGD_HUNG_UP, Load, Registration, STATESTORE_HA_PORT, STATESTORE_PORT, StatestoreHaService,
     StatestoreMessage, StatestoreService, StatestoreSubscriber, SubscriberMessage,
 };
 use super::call::{Called, Caller};
-use super::system::{ACTIVE, GONE, REMOVED};
+use super::system::{ACTIVE, CATALOGD_GONE, GONE, REMOVED};
 use super::threads::Threads;
 use super::topic::Topic;
 use crate::collections::OrdMap;
@@ -387,6 +387,7 @@ impl Statestored {
                 let is_catalogd = subscriber.is_catalogd;
                 self.unregister(one, ctx);
                 if is_catalogd && self.catalogds.unregister(process) {
+                    ctx.mark(CATALOGD_GONE.mark());
                     self.keep_catalogd(ctx);
                     self.tell_of_catalogd();
                 }
@@ -433,6 +434,12 @@ impl Statestored {
                 self.on_peer_called(called, ctx);
             }
         } else if let Some((one, called)) = self.heartbeats.on_connection(conn, event, ctx) {
+            if matches!(event, ConnEvent::Closed | ConnEvent::Reset)
+                && let Some((active, _)) = self.catalogds.active()
+                && self.subscribers.get(&one).is_some_and(|one| one.process == active)
+            {
+                ctx.open_gate(CATALOGD_HUNG_UP);
+            }
             called.iter().for_each(|called| self.on_heartbeat(one, called, ctx));
         } else if let ConnEvent::Message(slot) = event
             && let Some(one) = self.updates.whose(conn)
