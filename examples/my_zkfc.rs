@@ -257,6 +257,7 @@ pub(crate) const MINE: System = System {
     sizes: &[],
     marks: &[&[TAKES_OVER]],
     notes: &[],
+    milestones: &[],
     selectors: &[],
     commands: &[],
     plants: &[&[PlantSpec {

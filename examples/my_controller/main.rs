@@ -120,6 +120,7 @@ pub(crate) const MINE: System = System {
         phrase: "audit ended after {0} writes",
         headline: false,
     }]],
+    milestones: &[],
     selectors: &[&[SelectorSpec {
         name: "lease-holder",
         of: "lease-server",

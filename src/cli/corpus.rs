@@ -1,6 +1,6 @@
 //! Corpus: findings that `hadr fuzz` stored, and scenarios that expect something, judged again.
 //!
-//! Here: one file or a folder of them; what has changed since.
+//! Here: files and folders of them; what has changed since.
 //! Never here: a second way to run anything: a finding is a scenario.
 //! Modelled on: TigerBeetle's CFO; etcd's table of reproductions, which nobody could re-run.
 
@@ -48,13 +48,13 @@ fn may_expect(file: &Path) -> Result<bool, Failure> {
     })
 }
 
-/// Judges a finding, or all of a folder; the status says whether each is as its file expects. So
+/// Judges findings, and all of folders; the status says whether each is as its file expects. So
 /// many `runs` are tried about each that no longer shows.
-pub(super) fn judge(path: &str, runs: u64, ci: &CiArgs, registry: &Registry) -> Outcome {
-    let files = match Path::new(path).is_dir() {
-        true => findings(Path::new(path))?,
-        false => vec![PathBuf::from(path)],
-    };
+pub(super) fn judge(paths: &[String], runs: u64, ci: &CiArgs, registry: &Registry) -> Outcome {
+    let mut files = Vec::new();
+    for path in paths.iter().map(PathBuf::from) {
+        files.extend(if path.is_dir() { findings(&path)? } else { vec![path] });
+    }
     let words = Vocabulary::of(registry);
     let parts = parts_among(&files);
     let wholes =
@@ -67,7 +67,7 @@ pub(super) fn judge(path: &str, runs: u64, ci: &CiArgs, registry: &Registry) -> 
     if read.is_empty() {
         let why =
             "no [finding], which `hadr fuzz` writes, and no [expect]; `hadr run` runs the rest";
-        return Err(Failure::BadInput(format!("{path}: {why}")));
+        return Err(Failure::BadInput(format!("{}: {why}", paths.join(", "))));
     }
     for (file, _) in others.iter().filter(|(_, one)| !one.is_architecture()) {
         complain(&format!("{}: it has faults and expects nothing: not judged", file.display()));

@@ -116,14 +116,13 @@ pub(super) fn run(args: &ListArgs, registry: &Registry) -> Outcome {
         What::Faults => FAULTS.iter().map(|(name, meaning)| pair(name, meaning)).collect(),
         What::Selectors => registry.selectors().map(|one| pair(one.name, one.meaning)).collect(),
         What::Commands => registry.commands().map(|one| pair(one.name, one.meaning)).collect(),
-        What::Marks => registry
-            .marks()
-            .map(|mark| {
-                let phase = mark.ends_phase.map_or(String::new(), |name| format!("ends {name}"));
-                vec![mark.name.to_string(), phase, mark.meaning.to_string()]
-            })
+        What::Marks => {
+            registry.marks().map(|mark| step(mark.name, mark.ends_phase, mark.meaning)).collect()
+        }
+        What::Notes => registry
+            .notes()
+            .map(|note| step(note.name, registry.phase_ended_by(note.note()), note.phrase))
             .collect(),
-        What::Notes => registry.notes().map(|note| pair(note.name, note.phrase)).collect(),
         What::Messages => registry.messages().map(|(name, meaning)| pair(&name, meaning)).collect(),
         What::Properties => PROPERTIES.iter().map(|one| pair(one.name, one.meaning)).collect(),
         What::Checks => FAMILIES
@@ -183,4 +182,10 @@ fn keys(registry: &Registry) -> Vec<Vec<String>> {
         }
     }
     rows
+}
+
+/// The row of a mark or a note.
+fn step(name: &str, ends_phase: Option<&str>, meaning: &str) -> Vec<String> {
+    let phase = ends_phase.map_or(String::new(), |phase| format!("ends {phase}"));
+    vec![name.to_string(), phase, meaning.to_string()]
 }

@@ -30,8 +30,9 @@ use crate::systems::Registry;
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct ReplayArgs {
-    /// run.json, manifest.json, a finding or a scenario that expects something, or a folder of them
-    file: String,
+    /// One run.json or manifest.json; or findings, scenarios that expect something, folders of them
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<String>,
 
     /// Runs with the faults of a finding that no longer shows, at other moments; 0: its own decides
     #[arg(long, value_name = "N", default_value_t = 256)]
@@ -73,23 +74,34 @@ pub(super) fn stored_run(file: &str) -> Result<Option<Stored>, Failure> {
 }
 
 pub(super) fn run(args: &ReplayArgs, registry: Registry) -> Outcome {
-    if corpus::is_corpus(&args.file)? {
-        return corpus::judge(&args.file, args.runs, &args.ci, &registry);
+    for file in &args.files {
+        if !corpus::is_corpus(file)? {
+            return repeat(file, args, registry);
+        }
+    }
+    corpus::judge(&args.files, args.runs, &args.ci, &registry)
+}
+
+/// A stored run or campaign.
+fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
+    if 1 < args.files.len() {
+        let why = "expected a finding, a scenario or a folder; replay a run or a campaign alone";
+        return Err(Failure::BadInput(format!("{file}: {why}")));
     }
     if args.ci.is_asked() {
         let why = "--junit and --sarif tell of findings; of a run or a campaign the status tells";
-        return Err(Failure::BadInput(format!("{}: {why}", args.file)));
+        return Err(Failure::BadInput(format!("{file}: {why}")));
     }
-    let stored = read_json(&args.file)?;
-    match (stored["schema"].as_str(), command(&args.file, &stored)?) {
+    let stored = read_json(file)?;
+    match (stored["schema"].as_str(), command(file, &stored)?) {
         (Some("hadr.run/1"), Command::Run(again)) => {
-            one(&args.file, &stored_as(&stored, again.which), registry)
+            one(file, &stored_as(&stored, again.which), registry)
         }
         (Some("hadr.manifest/1"), Command::Compare(again)) => many(&stored, again, registry),
         (schema, _) => {
             let found = schema.unwrap_or("none");
             let expected = "expected schema hadr.run/1 or hadr.manifest/1";
-            Err(Failure::BadInput(format!("{}: {expected}, found {found}", args.file)))
+            Err(Failure::BadInput(format!("{file}: {expected}, found {found}")))
         }
     }
 }

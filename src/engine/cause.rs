@@ -4,6 +4,8 @@
 //! Never here: what a phase of a protocol is called (marks say so, systems register them).
 //! Modelled on: critical-path analysis of program activity graphs (Yang and Miller 1988).
 
+use std::ops::{Range, RangeInclusive};
+
 use super::id::{EventId, HostId, InterfaceId, ProcessId, ResourceId};
 use super::log::Log;
 use super::net::Between;
@@ -86,6 +88,44 @@ impl Cause {
     }
 }
 
+/// With whom each process deals in the end, as far as a walk has come back.
+#[derive(Default)]
+struct Partners {
+    /// Whom, and in which event.
+    heard_last: OrdMap<ProcessId, (ProcessId, EventId)>,
+    /// The events while its last question was open.
+    asked_last: OrdMap<ProcessId, RangeInclusive<u64>>,
+    /// What let it reach one of those that it asked then.
+    awaited: OrdMap<ProcessId, EventId>,
+}
+
+impl Partners {
+    /// The gate that counts at the end of a stretch. That somebody was reached again explains
+    /// nothing if another one answered in the end, unless it was asked then too, and the path was
+    /// with the asker when the way opened: a controller polls its server, a writer its quorum.
+    fn gate_of(&mut self, cause: &Cause, during: Range<EventId>, causes: &Causes) -> EventId {
+        if let What::Message { from, turn, .. } = cause.what {
+            self.heard_last.entry(cause.process).or_insert((from, during.end));
+            if let Some(Turn::Asks(_)) = turn {
+                let heard = self.heard_last.get(&from).map_or(during.end, |(_, event)| *event);
+                self.asked_last.entry(from).or_insert(cause.cause.0..=heard.0);
+            }
+        }
+        let reached = cause.reached().filter(|_| cause.gate <= cause.cause);
+        let detour =
+            reached.filter(|(by, whom)| self.heard_last.get(by).is_none_or(|last| last.0 != *whom));
+        if let Some((by, _)) = detour
+            && self.awaited.get(&by).copied().unwrap_or_default() < cause.gate
+            && let Some(mut open) = self.asked_last.get(&by).cloned()
+            && open.any(|event| causes.get(EventId(event)).and_then(Cause::reached) == detour)
+        {
+            self.awaited.insert(by, cause.gate);
+        }
+        let awaited = self.awaited.get(&cause.process).filter(|gate| during.contains(gate));
+        detour.is_none().then_some(cause.gate).max(awaited.copied()).unwrap_or_default()
+    }
+}
+
 /// Causes from the moment of recording on.
 #[derive(Clone, Default)]
 pub(super) struct Causes {
@@ -96,6 +136,8 @@ pub(super) struct Causes {
     /// In the order of their events.
     kept: Log<Cause>,
     marks: Vec<(EventId, Mark)>,
+    /// Marks that a reader of the history has laid afterwards.
+    milestones: Vec<(EventId, Mark)>,
     overflowed: bool,
     /// Whom each heal let meet again.
     heals: Vec<(EventId, Healed)>,
@@ -209,6 +251,12 @@ impl Causes {
         }
     }
 
+    pub(super) fn milestone(&mut self, event: EventId, mark: Mark) {
+        if self.get(event).is_some() {
+            self.milestones.push((event, mark));
+        }
+    }
+
     pub(super) fn healed(&mut self, event: EventId, healed: Healed) {
         if self.recording {
             self.heals.push((event, healed));
@@ -249,7 +297,7 @@ impl Causes {
         let mut at = end;
         let mut gate = EventId(0);
         let mut questions: Vec<EventId> = Vec::new(); // of answers passed, the innermost last
-        let mut heard_last: OrdMap<ProcessId, ProcessId> = OrdMap::new();
+        let mut partners = Partners::default();
         while let Some(cause) = self.get(at) {
             if cause.at <= onset {
                 break;
@@ -258,21 +306,14 @@ impl Causes {
                 // Whoever opened it was not asked to, even if somebody has asked meanwhile.
                 gate = EventId(0);
                 questions.clear();
-                heard_last.clear();
+                partners = Partners::default();
             }
             if let Some(reached) = questions.iter().position(|question| at <= *question) {
                 questions.truncate(reached); // with whatever was asked for its sake
             }
             questions.extend(self.question_of(at, cause));
             let earlier = questions.iter().copied().fold(cause.cause, EventId::max);
-            if let What::Message { from, .. } = cause.what {
-                heard_last.entry(cause.process).or_insert(from);
-            }
-            // That somebody was reached again explains nothing, if nobody was waiting for it and
-            // another one answered in the end.
-            let reached = cause.reached().filter(|_| cause.gate <= cause.cause);
-            let is_detour = reached.is_some_and(|(by, whom)| heard_last.get(&by) != Some(&whom));
-            gate = if is_detour { gate } else { gate.max(cause.gate) };
+            gate = gate.max(partners.gate_of(cause, earlier..at, self));
             let next = if gate < at { earlier.max(gate) } else { earlier };
             let from = self.get(next).map_or(onset, |earlier| earlier.at.max(onset));
             path.stretches.push(Stretch {
@@ -323,7 +364,7 @@ impl Causes {
             visit.1 = stretch.event;
         }
         let mut passed = Vec::new();
-        for (event, mark) in &self.marks {
+        for (event, mark) in self.milestones.iter().chain(&self.marks) {
             let Some(cause) = self.get(*event) else { continue };
             let visit = visits.get(&cause.process);
             if visit.is_some_and(|(first, last)| first <= event && event <= last) {
@@ -331,22 +372,23 @@ impl Causes {
                 passed.push(Passed { at: cause.at, mark: *mark, beside });
             }
         }
+        passed.sort_by_key(|passed| passed.at); // stable: a milestone before a mark
         passed
     }
 }
 
 impl CriticalPath {
     /// Cuts the path into phases at the marks that end one; `last` names the rest. A mark beside
-    /// the path counts where none on it ends the same phase. Adjacent parts of one name are
-    /// joined; together they are the time from onset to end exactly.
+    /// the path counts where none on it ends the same phase; one behind its end names the phase
+    /// that was under way. Adjacent parts of one name are joined; together they are the time from
+    /// onset to end exactly.
     pub fn phases(
         &self,
         ends: impl Fn(Mark) -> Option<&'static str>,
         last: &'static str,
     ) -> Vec<Phase> {
         let Some(end) = self.stretches.last().map(|stretch| stretch.to) else { return Vec::new() };
-        let named = self.marks.iter().filter(|passed| passed.at <= end);
-        let named = named.filter_map(|passed| Some((passed, ends(passed.mark)?)));
+        let named = self.marks.iter().filter_map(|passed| Some((passed, ends(passed.mark)?)));
         let named: Vec<(&Passed, &'static str)> = named.collect();
         let on_path = |name| named.iter().any(|(passed, other)| !passed.beside && other == name);
         let cuts = named.iter().filter(|(passed, name)| !passed.beside || !on_path(name));
@@ -382,154 +424,4 @@ impl CriticalPath {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn event(at_s: u64, cause: u64, gate: u64, what: What) -> Cause {
-        Cause {
-            at: SimTime::START + SimDuration::from_secs(at_s),
-            process: ProcessId(0),
-            what,
-            cause: EventId(cause),
-            gate: EventId(gate),
-        }
-    }
-
-    /// 1 fault at 10; 2 a timer armed long ago detects at 12; 3 opens the gate at 15; 4 a client's
-    /// back-off, armed before the fault, ends at 20; 5 its answer at 21 names the gate.
-    #[test]
-    fn the_path_leaves_a_blind_wait_at_the_gate_that_had_opened() {
-        let (interface, from) = (InterfaceId(0), ProcessId(1));
-        let message = What::Message { interface, kind: "ok", from, place: 0, conn: 0, turn: None };
-        let mut causes = Causes::default();
-        causes.start(EventId(1), SimTime::START, 5);
-        for cause in [
-            event(10, 0, 0, What::Fault),
-            event(12, 0, 0, What::Timer(Tag::new(1))),
-            event(15, 2, 0, What::Disk(Tag::new(2))),
-            event(20, 0, 0, What::Timer(Tag::new(3))),
-            event(21, 4, 3, message),
-        ] {
-            causes.record(cause);
-        }
-        let mark = Mark::named("detected");
-        causes.mark(EventId(2), mark);
-        let onset = SimTime::START + SimDuration::from_secs(10);
-        let path = causes.critical_path(EventId(5), onset);
-        let events: Vec<u64> = path.stretches.iter().map(|stretch| stretch.event.0).collect();
-        assert_eq!(events, [2, 3, 4, 5]);
-        assert!(path.stretches[2].after_gate && path.gap.is_none());
-        let ends = |found: Mark| (found == mark).then_some("detection");
-        let s = SimDuration::from_secs;
-        assert_eq!(spans(&path, ends), [("detection", s(2)), ("rest", s(9))]);
-    }
-
-    /// 2 asks two others and goes on at 4 with the first answer, where the mark is; but its next
-    /// question waits behind the slower one, whose answer at 6 decides.
-    #[test]
-    fn a_phase_ends_beside_the_path_where_a_slower_answer_decides() {
-        let mut causes = Causes::default();
-        causes.start(EventId(1), SimTime::START, 5);
-        for cause in [
-            event(1, 0, 0, What::Fault),
-            event(2, 1, 0, What::Worked),
-            event(4, 2, 0, What::Worked),
-            at_server(event(5, 2, 0, What::Worked)),
-            event(6, 4, 0, What::Worked),
-        ] {
-            causes.record(cause);
-        }
-        let mark = Mark::named("recovered");
-        causes.mark(EventId(3), mark);
-        let onset = SimTime::START + SimDuration::from_secs(1);
-        let path = causes.critical_path(EventId(5), onset);
-        let events: Vec<u64> = path.stretches.iter().map(|stretch| stretch.event.0).collect();
-        assert_eq!(events, [2, 4, 5]);
-        let ends = |found: Mark| (found == mark).then_some("recovery");
-        let s = SimDuration::from_secs;
-        assert_eq!(spans(&path, ends), [("recovery", s(3)), ("rest", s(2))]);
-    }
-
-    /// 2 is asked at 6, while it is at work on something that it began at 2 for somebody else; the
-    /// answer waits for the end of that, but not even its beginning would have helped.
-    #[test]
-    fn before_its_question_nothing_explains_an_answer() {
-        let events = walk(&[
-            event(1, 0, 0, What::Fault),
-            at_server(event(2, 0, 0, What::Started)),
-            event(5, 1, 0, What::Timer(Tag::new(1))),
-            at_server(event(6, 3, 0, message(0, Turn::Asks(7)))),
-            event(9, 2, 0, message(0, Turn::Answers(7))),
-        ]);
-        assert_eq!(events, [3, 4, 5]);
-    }
-
-    /// The server gets ready from 2 to 8, and holds a question of 6 so long.
-    #[test]
-    fn a_question_that_waits_at_a_gate_does_not_explain_its_opening() {
-        let events = walk(&[
-            event(1, 0, 0, What::Fault),
-            at_server(event(2, 0, 0, What::Started)),
-            event(5, 1, 0, What::Timer(Tag::new(1))),
-            at_server(event(6, 3, 0, message(0, Turn::Asks(7)))),
-            at_server(event(8, 2, 0, What::Timer(Tag::new(2)))),
-            event(9, 5, 5, message(0, Turn::Answers(7))),
-        ]);
-        assert_eq!(events, [2, 5, 6]);
-    }
-
-    /// Two threads ask, at 2 and at 6, and each calls its question 7.
-    #[test]
-    fn an_answer_is_to_the_question_of_its_own_connection() {
-        let answered = |answer| {
-            walk(&[
-                event(1, 0, 0, What::Fault),
-                at_server(event(2, 1, 0, message(0, Turn::Asks(7)))),
-                event(5, 1, 0, What::Timer(Tag::new(1))),
-                at_server(event(6, 3, 0, message(1, Turn::Asks(7)))),
-                event(9, 2, 0, answer),
-            ])
-        };
-        assert_eq!(answered(message(0, Turn::Answers(7))), [2, 5]);
-        assert_eq!(answered(message(1, Turn::Answers(7))), [3, 4, 5]);
-        assert_eq!(answered(message(2, Turn::CallsBack(7))), [3, 4, 5]);
-    }
-
-    fn at_server(event: Cause) -> Cause {
-        Cause { process: ProcessId(1), ..event }
-    }
-
-    fn message(conn: u32, turn: Turn) -> What {
-        let from = ProcessId(u32::from(!matches!(turn, Turn::Asks(_))));
-        let (interface, turn) = (InterfaceId(0), Some(turn));
-        What::Message { interface, kind: "", from, place: 0, conn, turn }
-    }
-
-    /// The path from the first of these to the last.
-    fn walk(events: &[Cause]) -> Vec<u64> {
-        let mut causes = Causes::default();
-        causes.start(EventId(1), SimTime::START, events.len());
-        events.iter().for_each(|cause| causes.record(*cause));
-        let path = causes.critical_path(EventId(events.len() as u64), events[0].at);
-        path.stretches.iter().map(|stretch| stretch.event.0).collect()
-    }
-
-    #[test]
-    fn a_ring_that_overflows_still_has_the_paths_that_ended_before() {
-        let mut causes = Causes::default();
-        causes.start(EventId(1), SimTime::START, 2);
-        for second in 1..=3 {
-            causes.record(event(second, second - 1, 0, What::Worked));
-        }
-        let [kept, lost] = [2, 3].map(|end| causes.critical_path(EventId(end), SimTime::START));
-        assert_eq!((kept.gap, kept.stretches.len()), (None, 2));
-        assert_eq!((lost.gap, lost.stretches.len()), (Some(Unkept::End), 0));
-    }
-
-    fn spans(
-        path: &CriticalPath,
-        ends: impl Fn(Mark) -> Option<&'static str>,
-    ) -> Vec<(&'static str, SimDuration)> {
-        path.phases(ends, "rest").iter().map(|phase| (phase.name, phase.span)).collect()
-    }
-}
+mod tests;

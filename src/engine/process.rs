@@ -22,7 +22,8 @@ pub trait Process: CloneBox + Send {
         SimDuration::ZERO
     }
 
-    /// The name of a timer, lock or disk operation, for phases and timelines.
+    /// The name of a timer, lock or disk operation, for phases and timelines. A timer or disk
+    /// operation whose name ends in the word "start" is part of the phase `start-up`.
     fn tag_name(&self, _tag: Tag) -> &'static str {
         "timer"
     }

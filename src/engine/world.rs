@@ -16,7 +16,7 @@ use super::id::{EventId, HostId, InterfaceId, ProcessId, RackId, ResourceId, Sit
 use super::limits::CAUSES_MAX;
 use super::net::{HostNet, LinkClasses, LinkOptions, Sides};
 use super::note::{Note, Stamped};
-use super::process::{Process, Tag};
+use super::process::{Mark, Process, Tag};
 use super::time::{SimDuration, SimTime};
 use super::trigger::{MarkHit, Passed};
 use super::volume::Volume;
@@ -339,6 +339,11 @@ impl World {
         self.rouse();
         let next = EventId(self.core.event.0 + 1);
         self.core.causes.start(next, self.core.now, CAUSES_MAX);
+    }
+
+    /// Lays a mark at a past event, for critical paths alone: no trigger sees it.
+    pub fn lay_milestone(&mut self, event: EventId, mark: Mark) {
+        self.core.causes.milestone(event, mark);
     }
 
     /// Whether causes are kept now.

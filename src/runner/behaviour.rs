@@ -249,8 +249,7 @@ impl Behaviour {
         }
     }
 
-    /// The phases of an ensemble's election. No mark ends them, or they would cut into the RTO of
-    /// whatever waits for it.
+    /// The phases of an ensemble's election. No mark ends them.
     fn follow_election(&mut self, fact: &Fact) {
         if let Fact::RoleLost { resource, role: Role::Leader, .. } = *fact {
             (self.leaderless, self.after) = (Some(resource), Some("leadership"));

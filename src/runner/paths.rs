@@ -14,7 +14,7 @@ use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
 use crate::measure::{Outage, ServiceMeasure};
 use crate::oracle::Gap;
-use crate::scenario::vocabulary::{LATENT, REPAIR, STILL_FAILING};
+use crate::scenario::vocabulary::{LATENT, REPAIR, START_UP, STILL_FAILING};
 use crate::systems::{Operations, Registry};
 
 /// No packet is under way for so long: one was sent again.
@@ -101,8 +101,11 @@ impl Paths<'_> {
                     continue;
                 }
                 named.extend(run.iter().map(|stretch| {
-                    let is_down = matches!(stretch.what, What::Fault | What::Started | What::Admin);
-                    (if is_down { REPAIR } else { phase.name }, self.label(stretch), stretch.span())
+                    (
+                        self.own_phase(stretch).unwrap_or(phase.name),
+                        self.label(stretch),
+                        stretch.span(),
+                    )
                 }));
             }
         }
@@ -117,6 +120,15 @@ impl Paths<'_> {
             Phase { name: phase[0].0.to_string(), span, parts }
         });
         phases.collect()
+    }
+
+    /// The phase of a stretch that is no part of whatever step comes next.
+    fn own_phase(&self, stretch: &Stretch) -> Option<&'static str> {
+        if let What::Timer(tag) | What::Disk(tag) = stretch.what {
+            let name = self.world.tag_name(stretch.process, tag);
+            return name.ends_with(" start").then_some(START_UP);
+        }
+        matches!(stretch.what, What::Fault | What::Started | What::Admin).then_some(REPAIR)
     }
 
     /// How many of the first stretches are a load at its own pace: the times between its requests,

@@ -48,6 +48,8 @@ pub const REPAIR: &str = "repair";
 pub const STILL_FAILING: &str = "still failing";
 /// The same where requests were mostly served: none had met what the fault has left.
 pub const LATENT: &str = "latent";
+/// The time in which a process that was started gets ready; see `Process::tag_name`.
+pub const START_UP: &str = "start-up";
 
 /// A name and what it means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -173,7 +175,7 @@ impl Vocabulary {
             notes: registry.notes().map(|note| word(note.name, note.phrase)).collect(),
             phases: (registry.phase_ends().into_values())
                 .chain(registry.services().map(|service| service.last_phase))
-                .chain([REPAIR, STILL_FAILING, LATENT])
+                .chain([REPAIR, START_UP, STILL_FAILING, LATENT])
                 .collect(),
             messages: registry.messages().map(|(name, _)| name).collect(),
             services: registry

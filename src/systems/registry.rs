@@ -39,6 +39,9 @@ pub struct System {
     pub marks: &'static [&'static [MarkSpec]],
     /// Named lines of its timeline.
     pub notes: &'static [&'static [NoteSpec]],
+    /// Notes that end a phase of a recovery, with its name. Unlike a mark, such a note is no step
+    /// at which a search parts.
+    pub milestones: &'static [(NoteName, &'static str)],
     /// Names for whoever plays a part at the moment.
     pub selectors: &'static [&'static [SelectorSpec]],
     /// Commands that an operator can give.
@@ -391,9 +394,19 @@ impl Registry {
         of_systems.chain([ENGINE_MARKS]).flatten()
     }
 
-    /// The marks that end a phase, with its name.
+    /// The marks that end a phase, with its name. That of a milestone is named as its phase.
     pub fn phase_ends(&self) -> OrdMap<Mark, &'static str> {
-        self.marks().filter_map(|spec| Some((spec.mark(), spec.ends_phase?))).collect()
+        let marks = self.marks().filter_map(|spec| Some((spec.mark(), spec.ends_phase?)));
+        marks.chain(self.milestones().map(|(_, phase)| (Mark::named(phase), phase))).collect()
+    }
+
+    fn milestones(&self) -> impl Iterator<Item = (NoteName, &'static str)> {
+        self.systems.iter().flat_map(|system| system.milestones.iter().copied())
+    }
+
+    /// The phase that a note ends.
+    pub fn phase_ended_by(&self, note: NoteName) -> Option<&'static str> {
+        self.milestones().find_map(|(name, phase)| (name == note).then_some(phase))
     }
 
     /// Every note.

@@ -66,6 +66,18 @@ fn a_folder_may_have_parts_of_scenarios_if_somebody_includes_them() {
 }
 
 #[test]
+fn each_of_several_files_is_judged() {
+    let folder = Folder::new();
+    let [good, bad] = ["passed", "violated"].map(|verdict| {
+        let text = format!("{ENSEMBLE}{WRITER}[expect]\nseeds = 1\nverdict = '{verdict}'");
+        folder.file(&format!("{verdict}.toml"), &text)
+    });
+    let run = folder.file("run.json", "{}");
+    let statuses = [&good, &bad, &run].map(|second| outcome(&["replay", &good, second]).2);
+    assert_eq!(statuses, [0, 1, 2]);
+}
+
+#[test]
 fn a_finding_is_not_mended_by_taking_its_clients_away() {
     let folder = Folder::new();
     let finding = "[finding]\nproperty = 'service/returns-after-heal'\nseed = 0";

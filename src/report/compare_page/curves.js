@@ -92,7 +92,11 @@ function strip(spans, place) {
 const phaseNames = unique(
   cells.flatMap(cell => Object.values(cell.services).flatMap(one => one.phases.map(p => p.name))),
 );
-const phaseKind = name => `phase${phaseNames.indexOf(name) % 14}`;
+/** There are more phases than colours: the second round of these is hatched. */
+function phaseKind(name) {
+  const place = phaseNames.indexOf(name);
+  return `phase${place % 14}${place < 14 ? '' : ' hatched'}`;
+}
 
 const phaseKey = name => make('span', [make('i', '', phaseKind(name)), named('phase.', name)]);
 

@@ -84,7 +84,7 @@ pub fn validation_stem(experiment: &str) -> String {
     file_stem(experiment)
 }
 
-/// All phases in the order of the path, so that each has one colour in all plots. Each design has
+/// All phases in the order of the path, so that plots can agree on their colours. Each design has
 /// its own in order; one that is new stands before those that follow it.
 fn phase_names(summary: &Summary) -> Vec<&str> {
     let mut names: Vec<&str> = Vec::new();

@@ -28,23 +28,24 @@ pub(super) fn draw(table: &Table, lines: &[Line<'_>], names: &[&str]) -> Option<
         .collect();
     let most = reach(with.iter().map(|one| whole(one.1)).collect())?;
     let scale = Scale::even(most, (LEFT, RIGHT));
-    let bottom = TOP + ROW * i32::try_from(with.len()).ok()?;
+    let keys = keys(names, |name| with.iter().any(|one| one.1.phases.iter().any(|p| p.0 == name)));
+    let first = TOP + keys.last()?.at.1;
+    let bottom = first + ROW * i32::try_from(with.len()).ok()?;
     let height = u32::try_from(bottom + 30).ok()?;
     picture((WIDTH, height), |canvas| {
         let (service, disaster) = (&table.service, &table.disaster);
         let title = format!("Where the mean RTO of {service} goes under {disaster}");
         canvas.text((16, 24), &title, Lettering::new(17, DARK, Anchor::Left))?;
-        let here = |name: &&&str| with.iter().any(|one| one.1.phases.iter().any(|p| p.0 == **name));
-        legend(canvas, names, &names.iter().filter(here).copied().collect::<Vec<_>>())?;
+        legend(canvas, &keys)?;
         for (at, label) in scale.marks() {
-            canvas.line((at, TOP - 6), (at, bottom + 4), (LIGHT, 1))?;
+            canvas.line((at, first - 6), (at, bottom + 4), (LIGHT, 1))?;
             canvas.text((at, bottom + 16), &label, Lettering::new(11, MIDDLE, Anchor::Middle))?;
         }
         for ((architecture, service), n) in with.iter().zip(0..) {
-            let top = TOP + ROW * n;
+            let top = first + ROW * n;
             let name = Lettering::new(13, DARK, Anchor::Right);
             canvas.text((NAME, top + 14), architecture, name)?;
-            bars(canvas, service, (top, names), &scale)?;
+            bars(canvas, service, (top, &keys), &scale)?;
             if most < whole(service) {
                 notches(canvas, top)?;
             }
@@ -72,9 +73,35 @@ fn whole(service: &ServiceSummary) -> SimDuration {
     service.phases.iter().fold(SimDuration::ZERO, |sum, (_, span)| sum + *span)
 }
 
-fn colour(names: &[&str], name: &str) -> RGBColor {
-    let place = names.iter().position(|one| *one == name).unwrap_or(0);
-    COLOURS[place % COLOURS.len()]
+/// A phase in the legend.
+struct Key<'a> {
+    name: &'a str,
+    colour: RGBColor,
+    /// From the left edge, and down from the legend's first line.
+    at: (i32, i32),
+}
+
+/// Those of all phases that are here. Each has the colour of its place among all, so that plots
+/// agree, unless another one here has that already.
+fn keys<'a>(names: &[&'a str], is_here: impl Fn(&str) -> bool) -> Vec<Key<'a>> {
+    let mut keys: Vec<Key<'_>> = Vec::new();
+    let mut at = (16, 0);
+    for (name, own) in names.iter().zip(COLOURS.iter().cycle()).filter(|one| is_here(one.0)) {
+        let blends = [WHITE, DARK].into_iter().flat_map(|with| COLOURS.map(|one| blend(one, with)));
+        let mut choices = [*own].into_iter().chain(COLOURS).chain(blends);
+        let free = choices.find(|colour| keys.iter().all(|key| key.colour != *colour));
+        let width = 18 + 26 + 6 * i32::try_from(name.chars().count()).unwrap_or(0);
+        if WIDTH.cast_signed() < at.0 + width {
+            at = (16, at.1 + 20);
+        }
+        keys.push(Key { name, colour: free.unwrap_or(MIDDLE), at });
+        at.0 += width;
+    }
+    keys
+}
+
+const fn blend(one: RGBColor, other: RGBColor) -> RGBColor {
+    RGBColor(one.0.midpoint(other.0), one.1.midpoint(other.1), one.2.midpoint(other.2))
 }
 
 /// White on dark colours, dark on light ones.
@@ -83,12 +110,10 @@ pub(super) fn ink_on(ground: RGBColor) -> RGBColor {
     if 1_350 < light { DARK } else { WHITE }
 }
 
-fn legend(canvas: &Canvas<'_>, names: &[&str], here: &[&str]) -> Drawn {
-    let mut left = 16;
-    for name in here {
-        canvas.fill((left, 44), (left + 12, 56), colour(names, name))?;
-        canvas.text((left + 18, 50), name, Lettering::new(12, DARK, Anchor::Left))?;
-        left += 18 + 26 + 6 * i32::try_from(name.chars().count()).unwrap_or(0);
+fn legend(canvas: &Canvas<'_>, keys: &[Key<'_>]) -> Drawn {
+    for &Key { name, colour, at: (left, down) } in keys {
+        canvas.fill((left, down + 44), (left + 12, down + 56), colour)?;
+        canvas.text((left + 18, down + 50), name, Lettering::new(12, DARK, Anchor::Left))?;
     }
     Ok(())
 }
@@ -104,22 +129,23 @@ fn notches(canvas: &Canvas<'_>, top: i32) -> Drawn {
 fn bars(
     canvas: &Canvas<'_>,
     service: &ServiceSummary,
-    place: (i32, &[&str]),
+    place: (i32, &[Key<'_>]),
     scale: &Scale,
 ) -> Drawn {
-    let (top, names) = place;
+    let (top, keys) = place;
     let mut reached = SimDuration::ZERO;
     for (name, span) in &service.phases {
         let from = scale.place(reached);
         reached += *span;
         let to = scale.place(reached);
+        let colour = keys.iter().find(|key| key.name == name).map_or(MIDDLE, |key| key.colour);
         if from < to {
-            canvas.fill((from, top), (to, top + 26), colour(names, name))?;
+            canvas.fill((from, top), (to, top + 26), colour)?;
             canvas.line((to, top), (to, top + 26), (WHITE, 1))?;
         }
         if from + 44 < to {
             let middle = (i32::midpoint(from, to), top + 13);
-            let letters = Lettering::new(11, ink_on(colour(names, name)), Anchor::Middle);
+            let letters = Lettering::new(11, ink_on(colour), Anchor::Middle);
             canvas.text(middle, &brief(*span), letters)?;
         }
     }
@@ -136,6 +162,20 @@ fn bars(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_two_phases_of_a_plot_look_alike_or_leave_it() {
+        let names = Vec::from_iter((10..30).map(|number| format!("phase number {number}")));
+        let names = Vec::from_iter(names.iter().map(String::as_str));
+        let all = keys(&names, |_| true);
+        for (place, key) in all.iter().enumerate() {
+            assert!(all[..place].iter().all(|one| one.colour != key.colour && one.at != key.at));
+            assert!(key.at.0 < 890, "{}", key.name);
+        }
+        let few = keys(&names, |name| [names[1], names[8], names[9]].contains(&name));
+        let colours = Vec::from_iter(few.iter().map(|key| key.colour));
+        assert_eq!(colours, [COLOURS[1], COLOURS[0], COLOURS[2]]);
+    }
 
     #[test]
     fn a_giant_does_not_set_the_scale() {

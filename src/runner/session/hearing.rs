@@ -6,6 +6,7 @@
 
 use super::Session;
 use crate::engine::note::Stamped;
+use crate::engine::process::Mark;
 use crate::history::{Fact, kind};
 use crate::runner::injuries::Injuries;
 
@@ -70,6 +71,9 @@ impl Session {
         }
         if let Fact::Noted { name, .. } = *fact {
             self.moments.noted(entry.at, name);
+            if let Some(phase) = self.registry.phase_ended_by(name) {
+                self.world.lay_milestone(entry.event, Mark::named(phase));
+            }
             if self.audit_names.contains(&name) {
                 self.audits_open = self.audits_open.saturating_sub(1);
             }

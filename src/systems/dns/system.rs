@@ -61,6 +61,7 @@ pub const SYSTEM: System = System {
     sizes: &[],
     marks: &[&[NAME_MOVED]],
     notes: &[&[UNHEALTHY, HEALTHY]],
+    milestones: &[],
     selectors: &[],
     commands: &[],
     plants: &[],

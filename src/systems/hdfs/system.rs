@@ -60,6 +60,7 @@ pub const SYSTEM: System = System {
         &datanode_roles::NOTES,
         &clients::NOTES,
     ],
+    milestones: zkfc::MILESTONES,
     selectors: &[&namenode_roles::SELECTORS, &datanode_roles::SELECTORS, &SELECTORS],
     commands: &[
         &controllers::COMMANDS,

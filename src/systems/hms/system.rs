@@ -107,6 +107,7 @@ pub const SYSTEM: System = System {
         &[housekeeping::LEADS, compactor::BEGINS, handler::STUCK],
         &[repl::LOADED, repl::STUCK, repl::BOOTSTRAP, repl::FAILED],
     ],
+    milestones: &[],
     selectors: &[&[
         SelectorSpec {
             name: "busiest-metastore",

@@ -114,7 +114,7 @@ pub const CATALOGD_GONE: MarkSpec = MarkSpec {
 /// A catalogd serves.
 pub const CATALOG_ACTIVE: MarkSpec = MarkSpec {
     name: "catalogd/serves",
-    ends_phase: Some("metadata reset"),
+    ends_phase: Some("event catch-up"),
     meaning: "a catalogd that has become active begins to serve",
 };
 /// An executor is given no work.
@@ -267,6 +267,7 @@ pub const SYSTEM: System = System {
         &[WITHOUT_FILE, WITHOUT_PARTITION],
         &clients::NOTES,
     ],
+    milestones: &[(RESET.note(), "metadata reset")],
     selectors: &[&[
         SelectorSpec {
             name: "busiest-impalad",

@@ -95,6 +95,7 @@ pub const SYSTEM: System = System {
     sizes: &[],
     marks: &[&[TAKEN]],
     notes: &[&[MASTER, BACKUP, REAL_SERVER_DOWN, REAL_SERVER_UP]],
+    milestones: &[],
     selectors: &[],
     commands: &[],
     plants: &[],

@@ -144,6 +144,7 @@ pub const SYSTEM: System = System {
     sizes: &[&SIZES],
     marks: &[&[ELECTED]],
     notes: &[&[LEADS, ADDS, EVICTS], &clients::NOTES],
+    milestones: &[],
     selectors: &[&SELECTORS],
     commands: &[],
     plants: &[],

@@ -86,6 +86,7 @@ pub const SYSTEM: System = System {
     sizes: &[],
     marks: &[],
     notes: &[&[DOWN, UP]],
+    milestones: &[],
     selectors: &[],
     commands: &[],
     plants: &[],

@@ -352,6 +352,7 @@ pub const SYSTEM: System = System {
         DEAD_PRIMARY,
         PROMOTES,
     ]],
+    milestones: &[(DEAD_PRIMARY.note(), "detection"), (RESTORED.note(), "restore")],
     selectors: &[&SELECTORS],
     commands: &[&COMMANDS],
     plants: &[&PLANTS],

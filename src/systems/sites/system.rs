@@ -235,6 +235,7 @@ pub const SYSTEM: System = System {
     sizes: &[],
     marks: &[&[CALLED, ANSWERED, DECIDED, MOVED, RESTARTED]],
     notes: &[&[PAGED, STANDS_DOWN, LEADS, RETURNS, RETURNED, RESTARTS]],
+    milestones: &[],
     selectors: &[],
     commands: &[&[RETURN]],
     plants: &[],

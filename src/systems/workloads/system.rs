@@ -68,6 +68,7 @@ pub const SYSTEM: System = System {
     sizes: &[&SIZES],
     marks: &[],
     notes: &[],
+    milestones: &[],
     selectors: &[],
     commands: &[],
     plants: &[],

@@ -5,6 +5,7 @@
 //! Modelled on: the log lines of ZooKeeper 3.8.4 that operators look for.
 
 use crate::engine::process::Gate;
+use crate::history::NoteName;
 use crate::systems::registry::{MarkSpec, NoteSpec};
 
 /// Opens when a server begins to serve clients.
@@ -87,3 +88,10 @@ pub const EXPIRED: NoteSpec =
 
 /// Every note of a server.
 pub const NOTES: &[NoteSpec] = &[LOOKING, CHOSEN, SERVES, EXPIRED];
+
+/// The phases of a change of leader.
+pub const MILESTONES: &[(NoteName, &str)] = &[
+    (LOOKING.note(), "detection"),
+    (CHOSEN.note(), "leader election"),
+    (SERVES.note(), "synchronization"),
+];

@@ -76,6 +76,7 @@ pub const SYSTEM: System = System {
     sizes: &[&[START, SHUTDOWN, COMMIT_LOG]],
     marks: &[MARKS],
     notes: &[marks::NOTES, &clients::NOTES, &[admin::ANSWERED]],
+    milestones: marks::MILESTONES,
     selectors: &[&SELECTORS],
     commands: &[&[admin::RECONFIG]],
     plants: &[&ZAB_PLANTS, &SESSION_PLANTS],

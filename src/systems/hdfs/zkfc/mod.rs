@@ -25,7 +25,7 @@ mod tests;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use record::{MARKS, NOTES};
+pub use record::{MARKS, MILESTONES, NOTES};
 
 use self::ballots::{Asked, Event};
 use self::callbacks::Callback;

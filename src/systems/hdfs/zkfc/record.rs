@@ -59,6 +59,10 @@ pub const NOTES: &[NoteSpec] = &[
     note("zkfc/fatal", "the controller of {0p} gives up", true),
 ];
 
+/// Attempts in vain, which would else count as the way to the next lock.
+pub const MILESTONES: &[(NoteName, &str)] =
+    &[(FENCE_FAILED, "failed fencing"), (NOT_PROMOTED, "failed promotion")];
+
 pub(super) const NOT_RESPONDING_QUIT: Mark = Mark::named("zkfc/not-responding-quit");
 pub(super) const LOCK_ACQUIRED: Mark = Mark::named("elector/lock-acquired");
 pub(super) const FENCING: Mark = Mark::named("zkfc/fencing");

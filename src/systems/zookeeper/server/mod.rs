@@ -324,7 +324,7 @@ impl Process for ZooKeeperServer {
             kind::DIAL => "election connect timeout",
             kind::BIND | kind::LEADER_LOAD => "leader preparation",
             kind::CONNECT => "follower preparation",
-            kind::START_SERVER => "leader server start",
+            kind::START_SERVER => "leader begins to serve",
             kind::SHUTDOWN => "role shutdown",
             kind::SWEEP => "session expiry",
             kind::POLL => "election wait",
