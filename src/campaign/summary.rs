@@ -359,15 +359,28 @@ fn is_partial(service: &ServiceRecord) -> bool {
 fn phases(all: &[&ServiceRecord]) -> Vec<(String, SimDuration)> {
     let with: Vec<_> = all.iter().filter(|one| !one.phases.is_empty()).collect();
     let mut order: Vec<&str> = Vec::new();
+    for one in &with {
+        weave(&mut order, one.phases.iter().map(|phase| phase.name.as_str()));
+    }
     let mut sums: BTreeMap<&str, SimDuration> = BTreeMap::new();
     for phase in with.iter().flat_map(|one| &one.phases) {
-        if !order.contains(&phase.name.as_str()) {
-            order.push(&phase.name);
-        }
         *sums.entry(&phase.name).or_default() += phase.span;
     }
     let mean = |name: &str| sums[name].scaled(1, with.len() as u64);
     order.into_iter().map(|name| (name.to_owned(), mean(name))).collect()
+}
+
+/// Adds the phases of one path to those of others: a new one stands before those that follow its
+/// first appearance.
+pub(crate) fn weave<'a>(order: &mut Vec<&'a str>, path: impl Iterator<Item = &'a str>) {
+    let mut seen = BTreeSet::new();
+    let mut at = order.len();
+    for name in Vec::from_iter(path.filter(|name| seen.insert(*name))).into_iter().rev() {
+        match order.iter().position(|known| *known == name) {
+            Some(known) => at = known,
+            None => order.insert(at, name),
+        }
+    }
 }
 
 fn resources(records: &[Record]) -> Vec<ResourceSummary> {
@@ -430,4 +443,18 @@ fn paired(comparison: &Comparison) -> Vec<PairSummary> {
         }
     }
     found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_phase_that_the_first_run_lacks_stands_where_it_happens() {
+        let mut order = Vec::new();
+        for path in ["lock fencing retry", "repair lock failed lock fencing retry"] {
+            weave(&mut order, path.split(' '));
+        }
+        assert_eq!(order, ["repair", "lock", "failed", "fencing", "retry"]);
+    }
 }

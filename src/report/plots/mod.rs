@@ -13,7 +13,7 @@ mod sweep;
 mod validation;
 
 use super::compare_table::{Table, tables};
-use crate::campaign::summary::{CellSummary, ServiceSummary, Summary};
+use crate::campaign::summary::{CellSummary, ServiceSummary, Summary, weave};
 use crate::campaign::sweep::Axis;
 use crate::campaign::validate::Experiment;
 
@@ -84,18 +84,11 @@ pub fn validation_stem(experiment: &str) -> String {
     file_stem(experiment)
 }
 
-/// All phases in the order of the path, so that plots can agree on their colours. Each design has
-/// its own in order; one that is new stands before those that follow it.
+/// All phases in the order of the path, so that plots can agree on their colours.
 fn phase_names(summary: &Summary) -> Vec<&str> {
     let mut names: Vec<&str> = Vec::new();
     for service in summary.cells.iter().flat_map(|cell| &cell.services) {
-        let mut at = names.len();
-        for (name, _) in service.phases.iter().rev() {
-            match names.iter().position(|known| known == name) {
-                Some(known) => at = known,
-                None => names.insert(at, name),
-            }
-        }
+        weave(&mut names, service.phases.iter().map(|(name, _)| name.as_str()));
     }
     names
 }

@@ -87,7 +87,7 @@ fn keys<'a>(names: &[&'a str], is_here: impl Fn(&str) -> bool) -> Vec<Key<'a>> {
     let mut keys: Vec<Key<'_>> = Vec::new();
     let mut at = (16, 0);
     for (name, own) in names.iter().zip(COLOURS.iter().cycle()).filter(|one| is_here(one.0)) {
-        let blends = [WHITE, DARK].into_iter().flat_map(|with| COLOURS.map(|one| blend(one, with)));
+        let blends = [DARK, WHITE].into_iter().flat_map(|with| COLOURS.map(|one| blend(one, with)));
         let mut choices = [*own].into_iter().chain(COLOURS).chain(blends);
         let free = choices.find(|colour| keys.iter().all(|key| key.colour != *colour));
         let width = 18 + 26 + 6 * i32::try_from(name.chars().count()).unwrap_or(0);
