@@ -211,7 +211,7 @@ impl Measures {
             if let Some(loss) = self.losses.get_mut(service.0 as usize) {
                 loss.ended(entry.at, op, outcome);
             }
-            self.staleness.ended(entry.at, service, op, outcome == Outcome::Served);
+            self.staleness.ended(entry.at, service, op, outcome);
         } else if let Fact::Threaded { op, thread } = *fact {
             self.threads.insert(op, thread);
         } else if let Fact::Touched { op, object, action, content } = *fact {
