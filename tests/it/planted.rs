@@ -87,6 +87,14 @@ fn half_a_segment_is_not_applied_twice() {
     assert!(planted.contains("state/converges"), "{planted:?}");
 }
 
+/// ZOOKEEPER-5094. Under most seeds nothing commits in time, or a later write hides the hole.
+#[test]
+fn a_sync_that_breaks_off_after_trunc_leaves_no_hole() {
+    let case = Case::load("zookeeper/cut-and-broken-off", &[]).expect("a committed scenario");
+    let found = violated(&case, "ZOOKEEPER-5094", 12);
+    assert_eq!(found, [BTreeSet::new(), BTreeSet::from(["state/converges"])]);
+}
+
 /// HDFS-13977: one burst ends the active, unless a local directory has its buffer synced in time.
 #[test]
 fn a_burst_of_edits_goes_to_the_journals_in_calls_that_they_take() {

@@ -123,6 +123,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
             rules.sync.of_leader = &[
                 SyncStep::Plan,
                 SyncStep::Forward,
+                SyncStep::Yield,
                 SyncStep::NewLeader,
                 SyncStep::Yield,
                 SyncStep::State,
@@ -366,6 +367,14 @@ pub const BUGS: [Bug<Rules>; 37] = [
         meaning: "what a follower applied after its log was cut stays in memory when the sync \
                   breaks off, and no disk has it",
         plant: |rules| {
+            // Every release has this gap. Without it no COMMIT comes between TRUNC and NEWLEADER.
+            rules.sync.of_leader = &[
+                SyncStep::Plan,
+                SyncStep::Forward,
+                SyncStep::Yield,
+                SyncStep::State,
+                SyncStep::NewLeader,
+            ];
             rules.disk.keep = |ending| match ending {
                 Ending::Syncing(SyncMode::Trunc) => Keep::AsIs,
                 Ending::Syncing(_) | Ending::Served | Ending::Unserved | Ending::Early => {

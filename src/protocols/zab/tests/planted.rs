@@ -108,6 +108,7 @@ fn a_state_is_read_before_newleader_ends_it() {
         stage.learner_says(2, info);
         let ack = ToLeader::AckEpoch { current_epoch: Some(Epoch(1)), last_zxid: z(0, 9) };
         let mut sent = stage.learner_says(2, ack);
+        sent.extend(stage.after(SimDuration::from_millis(2), Timer::Handler(Link(2))));
         sent.extend(stage.learner_says(1, ToLeader::Ack { zxid: z(2, 1) }));
         sent.extend(stage.durable()); // committed
         sent.extend(stage.after(SimDuration::from_millis(2), Timer::Handler(Link(2))));
