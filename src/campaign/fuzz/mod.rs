@@ -42,7 +42,7 @@ const AT_A_STEP: u64 = 3;
 /// Who plays a part by then plays it in this design, however short the warm-up.
 const CAST_BY: SimDuration = SimDuration::from_secs(60);
 /// Of the runs that it gives up, a search keeps the first so many.
-const CIRCLING_MAX: usize = 16;
+const CIRCLING_MAX: usize = 256;
 
 /// What is searched, and how.
 pub struct Search<'a> {
