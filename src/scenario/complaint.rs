@@ -90,20 +90,24 @@ impl Wrong {
         self
     }
 
-    /// `what` is not among `known`: names the nearest, else lists them if they are few.
+    /// `what` is not among `known`: names the nearest, else lists them, or the first of many.
     pub fn unknown<'a>(
         place: Place,
         what: &str,
         name: &str,
         known: impl IntoIterator<Item = &'a str>,
     ) -> Wrong {
+        const LISTED_MAX: usize = 48; // all fields of a fault, which no command lists
         let known: Vec<&str> = known.into_iter().collect();
         let wrong = Wrong::at(place, format!("unknown {what} \"{}\"", shortened(name)));
         match nearest(name, &known) {
             Some(near) => wrong.hint(format!("did you mean \"{near}\"?")),
             None if known.is_empty() => wrong.hint("there is none here"),
-            None if known.len() <= 24 => wrong.hint(format!("known: {}", known.join(", "))),
-            None => wrong.hint(format!("`hadr list` shows all {} of them", known.len())),
+            None if known.len() <= LISTED_MAX => wrong.hint(format!("known: {}", known.join(", "))),
+            None => {
+                let (some, count) = (known[..3].join(", "), known.len());
+                wrong.hint(format!("{count} are known, such as {some}; see `hadr list --help`"))
+            }
         }
     }
 }
