@@ -94,6 +94,8 @@ pub struct Outage {
     pub ended_by: Option<EventId>,
     /// The event in which its last request failed; `None`: that one was late.
     pub failed_by: Option<EventId>,
+    /// The event in which its slowest request ended; `None`: no client has heard of an end.
+    pub slowest_by: Option<EventId>,
     /// What a new client saw.
     pub first_good: Option<Good>,
 }
@@ -114,6 +116,8 @@ struct Span {
     to: SimTime,
     ended_by: Option<EventId>,
     failed_by: Option<EventId>,
+    /// How long that request took, and where it ended.
+    slowest: Option<(SimDuration, EventId)>,
     /// Whose failure came last, until that one is served: others may have been all the time.
     awaited: Option<ProcessId>,
     broke: SimTime,
@@ -434,7 +438,8 @@ impl Tracker {
             Rto::Lasted(span.to.since(onset))
         };
         let Span { from, to, ended_by, failed_by, .. } = *span;
-        Outage { onset, from, to, rto, ended_by, failed_by, first_good }
+        let slowest_by = span.slowest.map(|(_, event)| event);
+        Outage { onset, from, to, rto, ended_by, failed_by, slowest_by, first_good }
     }
 
     /// From here on the noticeable delay stands.
@@ -491,7 +496,9 @@ impl Tracker {
         let from = if served { request.invoked + self.noticeable() } else { request.invoked };
         let (ended_by, awaited) = (served.then_some(event), (!served).then_some(request.by));
         let failed_by = (!served).then_some(event);
-        self.add(Span { from, to: ended, ended_by, failed_by, awaited, ..Span::of(request) });
+        let took =
+            Span { slowest: Some((ended.since(request.invoked), event)), ..Span::of(request) };
+        self.add(Span { from, to: ended, ended_by, failed_by, awaited, ..took });
     }
 
     fn add(&mut self, span: Span) {
@@ -535,6 +542,7 @@ impl Span {
             to: request.invoked,
             ended_by: None,
             failed_by: None,
+            slowest: None,
             awaited: None,
             broke: request.invoked,
             good_after: request.good_after,
@@ -559,6 +567,7 @@ impl Span {
             to: last.to,
             ended_by: last.ended_by,
             failed_by: last.failed_by,
+            slowest: self.slowest.max(other.slowest),
             awaited: last.awaited,
             broke: first.broke,
             good_after: first.good_after,

@@ -5,6 +5,7 @@
 //! Modelled on: DESIGN 3.6.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use super::record::Phase;
 use crate::collections::OrdMap;
@@ -35,31 +36,50 @@ impl Paths<'_> {
         let end = outage.ended_by.filter(|_| !outage.rto.censored())?;
         // After failures the path goes on to the answer that proves the end; the outage does not.
         let mut path = self.world.critical_path(end, outage.onset);
-        path.stretches.retain(|stretch| stretch.from < outage.to);
-        if let Some(last) = path.stretches.last_mut() {
-            last.to = last.to.min(outage.to);
-        }
-        if let Some(failure) = outage.failed_by {
-            self.end_with(failure, &mut path);
+        end_at(outage.to, &mut path.stretches);
+        for hung in [outage.failed_by, outage.slowest_by].into_iter().flatten() {
+            self.fill_lull(hung, measure.noticeable, &mut path);
         }
         Some(path)
     }
 
-    /// Where a path ends with the mere pace of a load while a request hung, to fail in the end,
+    /// Where a path is the mere pace of a load while an earlier request hung, to end in that event,
     /// what that one waited for is the reason.
-    fn end_with(&self, failure: EventId, path: &mut CriticalPath) {
-        let thinks = path.stretches.iter().rev().take_while(|stretch| self.thinks(stretch));
-        let kept = path.stretches.len() - thinks.count();
-        let Some(since) = path.stretches.get(kept).map(|stretch| stretch.from) else { return };
-        let hung = self.world.critical_path(failure, since);
+    fn fill_lull(&self, ended: EventId, noticeable: SimDuration, path: &mut CriticalPath) {
+        let Some(mut lull) = self.last_lull(&path.stretches, noticeable) else { return };
+        let (from, to) = (path.stretches[lull.start].from, path.stretches[lull.end - 1].to);
+        let mut hung = self.world.critical_path(ended, from);
+        if hung.gap.is_some() || hung.stretches.last().is_none_or(|last| last.to < to) {
+            return;
+        }
+        // If it waits for the same as the path does later, that is one wait.
+        let awaited = hung.stretches.iter().find(|stretch| to < stretch.to).map(|it| it.event);
+        let meets = path.stretches[lull.end..].iter().position(|it| Some(it.event) == awaited);
+        lull.end += meets.map_or(0, |before| before + 1);
+        let to = path.stretches[lull.end - 1].to;
+        end_at(to, &mut hung.stretches);
         let waits = hung.stretches.iter().filter(|stretch| !self.thinks(stretch));
         let waited = waits.fold(SimDuration::ZERO, |sum, stretch| sum + stretch.span());
-        if STILL_FAILING_MIN <= waited && hung.gap.is_none() {
-            path.stretches.truncate(kept);
-            path.stretches.extend(hung.stretches);
-            path.marks.retain(|passed| passed.at <= since);
-            path.marks.extend(hung.marks);
+        if STILL_FAILING_MIN.min(to.since(from).scaled(1, 2)) <= waited {
+            let goes_on = lull.end < path.stretches.len();
+            path.stretches.splice(lull, hung.stretches);
+            path.marks.retain(|passed| passed.at <= from || goes_on && to < passed.at);
+            path.marks.extend(hung.marks.into_iter().filter(|passed| passed.at <= to));
+            path.marks.sort_by_key(|passed| passed.at);
         }
+    }
+
+    /// The last stretches in a row that are times between requests, if they are noticeably long.
+    fn last_lull(&self, stretches: &[Stretch], noticeable: SimDuration) -> Option<Range<usize>> {
+        let mut end = stretches.len();
+        for row in stretches.chunk_by(|one, next| self.thinks(one) == self.thinks(next)).rev() {
+            let span = stretches[end - 1].to.since(row[0].from);
+            if self.thinks(&row[0]) && noticeable.min(STILL_FAILING_MIN) <= span {
+                return Some(end - row.len()..end);
+            }
+            end -= row.len();
+        }
+        None
     }
 
     pub(super) fn phases(
@@ -181,6 +201,14 @@ impl Paths<'_> {
             What::Admin => format!("{name}: operator"),
             What::Fault => "until the fault's end".to_string(), // of many, perhaps
         }
+    }
+}
+
+/// Drops what lies behind a moment.
+fn end_at(end: SimTime, stretches: &mut Vec<Stretch>) {
+    stretches.retain(|stretch| stretch.from < end);
+    if let Some(last) = stretches.last_mut() {
+        last.to = last.to.min(end);
     }
 }
 

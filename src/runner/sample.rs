@@ -36,6 +36,7 @@ pub(crate) fn record() -> Record {
         rto: Rto::Lasted(ms(2_531)),
         ended_by: Some(EventId(4_711)),
         failed_by: None,
+        slowest_by: None,
         first_good: None,
     };
     let writes = ServiceMeasure {

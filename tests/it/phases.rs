@@ -164,3 +164,23 @@ fn a_slow_disk_lengthens_recovery_and_promotion() {
         assert!(stock + SimDuration::from_millis(8) < slow, "{phase}: {stock} s, {slow} s");
     }
 }
+
+/// The last request that is late was made a second before the end, and tells only of that second.
+#[test]
+fn a_stall_under_an_open_load_is_one_repair() {
+    for (design, kind, target, secs) in [
+        ("hdfs-ha", "freeze", "journalnode", 15),
+        ("hdfs-ha", "disk-stall", "active-namenode", 15),
+        ("zookeeper", "stop", "zk-majority", 3),
+    ] {
+        let whom = format!("target = '{target}', pick = 'all'");
+        let fault = format!("fault=[{{ kind = '{kind}', {whom}, at = '0s', for = '{secs}s' }}]");
+        let record = run(&format!("../fuzz/{design}"), &[&fault], 1);
+        let writes = record.services.iter().find(|service| service.name.ends_with("-write"));
+        let ServiceRecord { phases, measure, .. } = writes.expect("somebody writes");
+        let sum = phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
+        assert_eq!(measure.rto, Rto::Lasted(sum), "{kind}");
+        let repair = phases.iter().find(|phase| phase.name == "repair").expect("a repair");
+        assert!(repair.span.as_millis().abs_diff(secs * 1_000) < 500, "{kind}: {phases:?}");
+    }
+}

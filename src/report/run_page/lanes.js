@@ -14,7 +14,7 @@ const services = Object.entries(run.services);
 const phaseNames = [
   ...new Set(services.flatMap(([, service]) => service.phases.map(phase => phase.name))),
 ];
-const phaseColour = name => colour('phase' + Math.min(phaseNames.indexOf(name), 7));
+const phaseColour = name => colour('phase' + (phaseNames.indexOf(name) % 8));
 const strong = state => ['active', 'leader', 'controller'].includes(state);
 const splits = Object.entries(run.split_brain).filter(([, found]) => found.grade);
 
