@@ -185,8 +185,10 @@ impl Stage {
         let mut stage = Stage::leader_by(rules);
         let ack = ToLeader::AckEpoch { current_epoch: Some(Epoch(1)), last_zxid: z(1, 2) };
         let mut said = stage.learner_says(1, ack);
-        // Some rules let others go on in between.
-        said.extend(stage.after(SimDuration::from_millis(2), Timer::Handler(Link(1))));
+        // Some rules let others go on in between, once or twice.
+        for _gap in 0..2 {
+            said.extend(stage.after(SimDuration::from_millis(2), Timer::Handler(Link(1))));
+        }
         assert_eq!(said, ["currentEpoch:=2", "1<DIFF 1.2", "1<NEWLEADER 2"]);
         assert!(stage.durable().is_empty()); // its own acknowledgement
         assert_eq!(stage.learner_says(1, ToLeader::Ack { zxid: z(2, 0) }), ["start 2"]);
