@@ -258,6 +258,7 @@ pub(crate) const MINE: System = System {
     marks: &[&[TAKES_OVER]],
     notes: &[],
     milestones: &[],
+    waits: &[],
     selectors: &[],
     commands: &[],
     plants: &[&[PlantSpec {

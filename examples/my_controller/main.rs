@@ -121,6 +121,7 @@ pub(crate) const MINE: System = System {
         headline: false,
     }]],
     milestones: &[],
+    waits: &[],
     selectors: &[&[SelectorSpec {
         name: "lease-holder",
         of: "lease-server",

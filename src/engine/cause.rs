@@ -138,6 +138,8 @@ pub(super) struct Causes {
     marks: Vec<(EventId, Mark)>,
     /// Marks that a reader of the history has laid afterwards.
     milestones: Vec<(EventId, Mark)>,
+    /// Timers that were armed for the rest of a wait, and where that began.
+    deadlines: OrdMap<EventId, EventId>,
     overflowed: bool,
     /// Whom each heal let meet again.
     heals: Vec<(EventId, Healed)>,
@@ -251,6 +253,12 @@ impl Causes {
         }
     }
 
+    pub(super) fn deadline(&mut self, event: EventId, began: EventId) {
+        if self.recording && began < event {
+            self.deadlines.insert(event, began);
+        }
+    }
+
     pub(super) fn milestone(&mut self, event: EventId, mark: Mark) {
         if self.get(event).is_some() {
             self.milestones.push((event, mark));
@@ -312,7 +320,8 @@ impl Causes {
                 questions.truncate(reached); // with whatever was asked for its sake
             }
             questions.extend(self.question_of(at, cause));
-            let earlier = questions.iter().copied().fold(cause.cause, EventId::max);
+            let bound_by = self.deadlines.get(&at).copied().unwrap_or(cause.cause);
+            let earlier = questions.iter().copied().fold(bound_by, EventId::max);
             gate = gate.max(partners.gate_of(cause, earlier..at, self));
             let next = if gate < at { earlier.max(gate) } else { earlier };
             let from = self.get(next).map_or(onset, |earlier| earlier.at.max(onset));

@@ -146,7 +146,8 @@ impl Paths<'_> {
     fn own_phase(&self, stretch: &Stretch) -> Option<&'static str> {
         if let What::Timer(tag) | What::Disk(tag) = stretch.what {
             let name = self.world.tag_name(stretch.process, tag);
-            return name.ends_with(" start").then_some(START_UP);
+            let start_up = name.ends_with(" start").then_some(START_UP);
+            return start_up.or_else(|| self.registry.phase_of_wait(name));
         }
         matches!(stretch.what, What::Fault | What::Started | What::Admin).then_some(REPAIR)
     }
@@ -186,7 +187,8 @@ impl Paths<'_> {
                 format!("{name}: {}", self.world.resource_name(stretch.process, resource))
             }
             What::Message { interface, kind, .. } => {
-                format!("{name}: network, {}.{kind}", self.world.interface_name(interface))
+                let how = if TCP_WAITS <= stretch.span() { " held up or sent again" } else { "" };
+                format!("{name}: network, {}.{kind}{how}", self.world.interface_name(interface))
             }
             What::Connection("timed out") => format!("{name}: TCP gives up"),
             What::Connected(_) | What::Connection(_) if TCP_WAITS <= stretch.span() => {

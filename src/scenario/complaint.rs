@@ -264,6 +264,17 @@ mod tests {
     }
 
     #[test]
+    fn without_a_near_name_dozens_are_listed_and_hundreds_counted() {
+        let names = Vec::from_iter((0..200).map(|n| format!("k{n}")));
+        let hint = |count: usize| {
+            let known = names[..count].iter().map(String::as_str);
+            Wrong::unknown(Place::default(), "field", "factor", known).hint.unwrap()
+        };
+        assert!(hint(40).ends_with("k38, k39"));
+        assert!(hint(200).starts_with("200 are known, such as k0, k1, k2;"));
+    }
+
+    #[test]
     fn columns_count_characters_and_lines_start_at_one() {
         let mut sources = Sources::default();
         let source = sources.add("a.toml", "x = 1\nä = \"ö\" # ü\n");

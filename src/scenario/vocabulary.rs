@@ -175,6 +175,7 @@ impl Vocabulary {
             notes: registry.notes().map(|note| word(note.name, note.phrase)).collect(),
             phases: (registry.phase_ends().into_values())
                 .chain(registry.services().map(|service| service.last_phase))
+                .chain(registry.waits().map(|(_, phase)| phase))
                 .chain([REPAIR, START_UP, STILL_FAILING, LATENT])
                 .collect(),
             messages: registry.messages().map(|(name, _)| name).collect(),

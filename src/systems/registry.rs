@@ -42,6 +42,8 @@ pub struct System {
     /// Notes that end a phase of a recovery, with its name. Unlike a mark, such a note is no step
     /// at which a search parts.
     pub milestones: &'static [(NoteName, &'static str)],
+    /// Timers, as `Process::tag_name` calls them, whose time is a phase of its own, with its name.
+    pub waits: &'static [(&'static str, &'static str)],
     /// Names for whoever plays a part at the moment.
     pub selectors: &'static [&'static [SelectorSpec]],
     /// Commands that an operator can give.
@@ -407,6 +409,16 @@ impl Registry {
     /// The phase that a note ends.
     pub fn phase_ended_by(&self, note: NoteName) -> Option<&'static str> {
         self.milestones().find_map(|(name, phase)| (name == note).then_some(phase))
+    }
+
+    /// Every timer whose time is a phase of its own, and that phase.
+    pub fn waits(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
+        self.systems.iter().flat_map(|system| system.waits.iter().copied())
+    }
+
+    /// The phase that a timer has of its own.
+    pub fn phase_of_wait(&self, timer: &str) -> Option<&'static str> {
+        self.waits().find_map(|(name, phase)| (name == timer).then_some(phase))
     }
 
     /// Every note.

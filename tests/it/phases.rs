@@ -184,3 +184,27 @@ fn a_stall_under_an_open_load_is_one_repair() {
         assert!(repair.span.as_millis().abs_diff(secs * 1_000) < 500, "{kind}: {phases:?}");
     }
 }
+
+/// Two thirds of a session's 10 s, although each request arms the timer anew.
+#[test]
+fn a_time_out_of_zookeepers_client_counts_from_the_last_that_it_heard() {
+    let fault = "fault=[{ kind = 'disk-stall', target = 'zk-majority', at = '0s', for = '15s' }]";
+    let record = run("../fuzz/zookeeper", &[fault], 1);
+    let writes = record.services.iter().find(|service| service.name == "zk-write");
+    let mut parts = writes.expect("somebody writes").phases.iter().flat_map(|phase| &phase.parts);
+    let (_, waited) = parts.find(|(label, _)| label.ends_with("read time-out")).expect("it waits");
+    assert!(6_000 < waited.as_millis(), "{waited} s");
+}
+
+/// A minute before a full disk, of which a lock's time-out takes 50 s; 10 s for a lost replica.
+#[test]
+fn what_a_database_holds_back_is_no_retry_of_a_client() {
+    for (case, secs) in [("database-disk-full", 55..60), ("semi-synchronous-replica-lost", 9..11)] {
+        let record = run(&format!("metastore/{case}"), &[], 1);
+        let ddl = record.services.iter().find(|service| service.name == "hms-ddl");
+        let phases = &ddl.expect("somebody makes tables").phases;
+        let waits = phases.iter().filter(|phase| phase.name == "database wait");
+        let waited_ms: u64 = waits.map(|phase| phase.span.as_millis()).sum();
+        assert!(secs.contains(&(waited_ms / 1_000)), "{case}: {phases:?}");
+    }
+}

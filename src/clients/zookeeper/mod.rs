@@ -8,19 +8,20 @@
 mod hosts;
 mod interests;
 mod requests;
+mod timers;
 pub mod wire;
 
 use std::collections::VecDeque;
 
-use crate::engine::Pings;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{Purpose, below};
-use crate::engine::id::ProcessId;
+use crate::engine::id::{EventId, ProcessId};
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 
 use hosts::Hosts;
 use interests::Interests;
+use timers::Wait;
 use wire::{WatchKind, ZkClient, ZkError, ZkMessage, ZkRequest, ZkResult, ZnodePath};
 
 const SHUFFLE: Purpose = Purpose::named("zookeeper-client/shuffle");
@@ -33,10 +34,6 @@ const CLEANUP: SimDuration = SimDuration::from_millis(100);
 const ROUND_PAUSE: SimDuration = SimDuration::from_millis(1_000);
 /// `ClientCnxn.startConnect`: exclusive bound of the sleep before a connect, in ms.
 const RECONNECT_SLEEP_MS_MAX: u64 = 1_000;
-/// Margin by which a ping is early if the loop has been idle for longer than this.
-const PING_MARGIN: SimDuration = SimDuration::from_millis(1_000);
-/// `MAX_SEND_PING_INTERVAL`.
-const PING_INTERVAL_MAX: SimDuration = SimDuration::from_millis(10_000);
 
 /// What a handle is made with.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,16 +114,6 @@ struct Packet {
     since: Monotonic,
 }
 
-/// What a timer of the loop waits for; offsets from `base_kind`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Wait {
-    ConnectTimeout = 0,
-    ReadTimeout = 1,
-    Ping = 2,
-    Cleanup = 3,
-    BackOff = 4,
-}
-
 /// The library, embedded in the process that uses it. Every method may queue events: call
 /// [`ZkClientLib::poll`] afterwards until it is empty.
 #[derive(Clone, Debug)]
@@ -144,6 +131,8 @@ pub struct ZkClientLib {
     last_zxid: u64,
     last_send: Monotonic,
     last_heard: Monotonic,
+    /// The step of `last_heard`, from which a time-out counts on a critical path.
+    heard_in: EventId,
     tcp_connected_once: bool,
     outgoing: VecDeque<Packet>,
     sent: VecDeque<Packet>,
@@ -175,6 +164,7 @@ impl ZkClientLib {
             last_zxid: 0,
             last_send: Monotonic::default(),
             last_heard: Monotonic::default(),
+            heard_in: EventId::default(),
             tcp_connected_once: false,
             outgoing: VecDeque::new(),
             sent: VecDeque::new(),
@@ -306,11 +296,12 @@ impl ZkClientLib {
 
     /// Takes a timer. False: it is not the library's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
-        if self.wait(tag).is_none() {
-            return false;
-        }
+        let Some(wait) = self.wait(tag) else { return false };
         if ctx.pings_rested(tag) {
-            self.last_heard = ctx.now().monotonic;
+            self.heard(ctx);
+        }
+        if matches!(wait, Wait::ConnectTimeout | Wait::ReadTimeout) {
+            ctx.timer_counts_from(self.heard_in);
         }
         match self.phase {
             Phase::Pausing(server) => self.start_connect(server, ctx),
@@ -319,43 +310,6 @@ impl ZkClientLib {
             Phase::Ended => {}
         }
         true
-    }
-
-    /// The name of one of the library's timers, for phases of a report.
-    pub fn tag_name(&self, tag: Tag) -> Option<&'static str> {
-        Some(match self.wait(tag)? {
-            Wait::ConnectTimeout => "zookeeper client connect time-out",
-            Wait::ReadTimeout => "zookeeper client read time-out",
-            Wait::Ping => "zookeeper client ping",
-            Wait::Cleanup => "zookeeper client clean-up",
-            Wait::BackOff => "zookeeper client back-off",
-        })
-    }
-
-    fn wait(&self, tag: Tag) -> Option<Wait> {
-        match tag.kind.checked_sub(self.options.base_kind)? {
-            0 => Some(Wait::ConnectTimeout),
-            1 => Some(Wait::ReadTimeout),
-            2 => Some(Wait::Ping),
-            3 => Some(Wait::Cleanup),
-            4 => Some(Wait::BackOff),
-            _ => None,
-        }
-    }
-
-    fn arm(&mut self, span: SimDuration, wait: Wait, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.timer);
-        let tag = self.tag(wait);
-        self.timer = if let (Phase::Connected(conn), Wait::Ping) = (self.phase, wait) {
-            let pings = Pings { on: &[conn], remembered: self.timeout, apart: true };
-            ctx.arm_pings(span, tag, pings)
-        } else {
-            ctx.arm(span, tag)
-        };
-    }
-
-    const fn tag(&self, wait: Wait) -> Tag {
-        Tag::new(self.options.base_kind + wait as u32)
     }
 
     /// Draws are told apart by library, life of the process, handle and attempt; the low byte is
@@ -397,8 +351,12 @@ impl ZkClientLib {
     }
 
     fn heard_and_sent(&mut self, ctx: &Ctx<'_>) {
-        self.last_send = ctx.now().monotonic;
-        self.last_heard = self.last_send;
+        self.heard(ctx);
+        self.last_send = self.last_heard;
+    }
+
+    fn heard(&mut self, ctx: &Ctx<'_>) {
+        (self.last_heard, self.heard_in) = (ctx.now().monotonic, ctx.event());
     }
 
     /// `primeConnection`: ConnectRequest goes out, SetWatches waits at the head of the queue.
@@ -420,7 +378,7 @@ impl ZkClientLib {
     }
 
     fn on_message(&mut self, message: ZkMessage, ctx: &mut Ctx<'_>) {
-        self.last_heard = ctx.now().monotonic;
+        self.heard(ctx);
         let in_order = match (self.phase, message) {
             (Phase::Handshake(conn), ZkMessage::Connected { timeout, session }) => {
                 return self.on_connect_response(conn, timeout, session, ctx);
@@ -528,26 +486,6 @@ impl ZkClientLib {
             self.sent.push_back(packet);
             self.last_send = now;
         }
-    }
-
-    fn connect_timeout(&self) -> SimDuration {
-        SimDuration::from_millis(self.timeout.as_millis() / self.hosts.count())
-    }
-
-    fn read_timeout(&self) -> SimDuration {
-        let stock = SimDuration::from_millis(self.timeout.as_millis() * 2 / 3);
-        self.options.silence_max.unwrap_or(stock)
-    }
-
-    /// Zero: a ping is due. Looked at only when the loop wakes.
-    fn until_ping(&self, now: Monotonic) -> SimDuration {
-        let idle = now.since(self.last_send);
-        let half = SimDuration::from_millis(self.read_timeout().as_millis() / 2);
-        if PING_INTERVAL_MAX < idle {
-            return SimDuration::ZERO;
-        }
-        let margin = if PING_MARGIN < idle { PING_MARGIN } else { SimDuration::ZERO };
-        half.saturating_sub(idle + margin)
     }
 
     /// The connection is lost or given up: it is closed, and 100 ms later the application hears.

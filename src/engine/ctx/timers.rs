@@ -6,7 +6,7 @@
 
 use super::Ctx;
 use crate::engine::event::{Event, Watch};
-use crate::engine::id::ProcessId;
+use crate::engine::id::{EventId, ProcessId};
 use crate::engine::process::{Tag, Timer};
 use crate::engine::rest::Pings;
 use crate::engine::time::{SimDuration, SimTime};
@@ -101,6 +101,13 @@ impl Ctx<'_> {
         let Tag { kind, arg } = tag;
         let event = Event::Quiet { process: self.me, watch, kind, arg };
         Timer(self.core.schedule(due, event))
+    }
+
+    /// Says that the timer of this step ends a wait that began in an earlier step
+    /// ([`Ctx::event`]), however often a loop has armed it anew for what was left. Only the critical
+    /// path reads it.
+    pub fn timer_counts_from(&mut self, began: EventId) {
+        self.core.causes.deadline(self.core.event, began);
     }
 
     /// Disarms a timer. `false`: it had gone off or was never armed.

@@ -62,6 +62,7 @@ pub const SYSTEM: System = System {
     marks: &[&[NAME_MOVED]],
     notes: &[&[UNHEALTHY, HEALTHY]],
     milestones: &[],
+    waits: &[],
     selectors: &[],
     commands: &[],
     plants: &[],

@@ -61,6 +61,7 @@ pub const SYSTEM: System = System {
         &clients::NOTES,
     ],
     milestones: zkfc::MILESTONES,
+    waits: &[],
     selectors: &[&namenode_roles::SELECTORS, &datanode_roles::SELECTORS, &SELECTORS],
     commands: &[
         &controllers::COMMANDS,

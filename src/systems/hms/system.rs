@@ -108,6 +108,7 @@ pub const SYSTEM: System = System {
         &[repl::LOADED, repl::STUCK, repl::BOOTSTRAP, repl::FAILED],
     ],
     milestones: &[],
+    waits: &[],
     selectors: &[&[
         SelectorSpec {
             name: "busiest-metastore",

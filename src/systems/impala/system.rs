@@ -268,6 +268,7 @@ pub const SYSTEM: System = System {
         &clients::NOTES,
     ],
     milestones: &[(RESET.note(), "metadata reset")],
+    waits: &[],
     selectors: &[&[
         SelectorSpec {
             name: "busiest-impalad",

@@ -96,6 +96,7 @@ pub const SYSTEM: System = System {
     marks: &[&[TAKEN]],
     notes: &[&[MASTER, BACKUP, REAL_SERVER_DOWN, REAL_SERVER_UP]],
     milestones: &[],
+    waits: &[],
     selectors: &[],
     commands: &[],
     plants: &[],

@@ -145,6 +145,7 @@ pub const SYSTEM: System = System {
     marks: &[&[ELECTED]],
     notes: &[&[LEADS, ADDS, EVICTS], &clients::NOTES],
     milestones: &[],
+    waits: &[],
     selectors: &[&SELECTORS],
     commands: &[],
     plants: &[],

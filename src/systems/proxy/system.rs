@@ -87,6 +87,7 @@ pub const SYSTEM: System = System {
     marks: &[],
     notes: &[&[DOWN, UP]],
     milestones: &[],
+    waits: &[],
     selectors: &[],
     commands: &[],
     plants: &[],

@@ -51,6 +51,13 @@ pub(super) const PATIENCE: u32 = 15;
 pub(super) const RESTORED: u32 = 16;
 pub(super) const FORCED: u32 = 17;
 
+/// The server holds a statement back meanwhile; no client tries anything again.
+pub(super) const WAITS: [(&str, &str); 3] = [
+    ("pause before a full disk", "database wait"),
+    ("database lock wait time-out", "database wait"),
+    ("semi-synchronous time-out", "database wait"),
+];
+
 /// `MY_WAIT_FOR_USER_TO_FIX_PANIC`: a write to a full disk is tried again so often (MDEV-27803).
 const FULL_DISK_PAUSE: SimDuration = SimDuration::from_secs(60);
 

@@ -353,6 +353,7 @@ pub const SYSTEM: System = System {
         PROMOTES,
     ]],
     milestones: &[(DEAD_PRIMARY.note(), "detection"), (RESTORED.note(), "restore")],
+    waits: &super::server::WAITS,
     selectors: &[&SELECTORS],
     commands: &[&COMMANDS],
     plants: &[&PLANTS],

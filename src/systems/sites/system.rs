@@ -236,6 +236,7 @@ pub const SYSTEM: System = System {
     marks: &[&[CALLED, ANSWERED, DECIDED, MOVED, RESTARTED]],
     notes: &[&[PAGED, STANDS_DOWN, LEADS, RETURNS, RETURNED, RESTARTS]],
     milestones: &[],
+    waits: &[],
     selectors: &[],
     commands: &[&[RETURN]],
     plants: &[],

@@ -69,6 +69,7 @@ pub const SYSTEM: System = System {
     marks: &[],
     notes: &[],
     milestones: &[],
+    waits: &[],
     selectors: &[],
     commands: &[],
     plants: &[],

@@ -77,6 +77,7 @@ pub const SYSTEM: System = System {
     marks: &[MARKS],
     notes: &[marks::NOTES, &clients::NOTES, &[admin::ANSWERED]],
     milestones: marks::MILESTONES,
+    waits: &[],
     selectors: &[&SELECTORS],
     commands: &[&[admin::RECONFIG]],
     plants: &[&ZAB_PLANTS, &SESSION_PLANTS],
