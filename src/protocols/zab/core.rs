@@ -32,6 +32,8 @@ pub struct Core<M: Machine> {
     pub accepted_epoch: Epoch,
     /// As in the file, since its last write.
     pub current_epoch: Epoch,
+    /// The latest promise of a voter for which it has given up leading. In memory alone.
+    pub outbid_by: Epoch,
     /// Roles taken so far.
     pub reign: u32,
     /// It has lost its files, and its vote does not count.
@@ -96,6 +98,12 @@ impl<M: Machine> Core<M> {
     /// The highest epoch that this server has promised.
     pub fn promised(&self) -> Epoch {
         (self.rules.leading.promised)(self.accepted_epoch, self.db.last_processed())
+    }
+
+    /// What a new epoch must exceed. Who gave way to a promise speaks for it: its voter may come
+    /// too late again, and each reign would be only one epoch nearer.
+    pub fn bid(&self) -> Epoch {
+        self.promised().max(self.outbid_by)
     }
 
     /// `setAcceptedEpoch`: the role goes on when the file is written.

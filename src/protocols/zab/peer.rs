@@ -62,6 +62,7 @@ impl<M: Machine> Peer<M> {
             rules,
             db,
             log,
+            outbid_by: Epoch(0),
             reign: 0,
             stores_closed: false,
             snapshot_due: false,

@@ -52,8 +52,8 @@ pub struct Leader<M: Machine> {
     epoch: Epoch,
     epoch_fixed: bool,
     epoch_durable: bool,
-    /// A voter came that has promised a later epoch than this one.
-    outbid: bool,
+    /// The latest promise of those who came when the epoch was fixed.
+    promised_late: Epoch,
     connecting: OrdSet<Sid>,
     summary: (Epoch, Zxid),
     election_finished: bool,
@@ -85,7 +85,7 @@ impl<M: Machine> Leader<M> {
             epoch: Epoch(0),
             epoch_fixed: false,
             epoch_durable: false,
-            outbid: false,
+            promised_late: Epoch(0),
             connecting: OrdSet::new(),
             summary: (Epoch(0), Zxid::ZERO),
             election_finished: false,
@@ -140,7 +140,7 @@ impl<M: Machine> Leader<M> {
         self.phase = Phase::AwaitEpoch;
         self.waits_since = turn.now;
         turn.ask(Effect::Arm(Timer::Leader, core.settings.init_time()));
-        let promised = core.promised();
+        let promised = core.bid();
         self.propose_epoch(core.settings.me, promised, core, turn);
         let waiting: Vec<Link> = self.handlers.keys().copied().collect();
         for link in waiting {
@@ -322,7 +322,7 @@ impl<M: Machine> Leader<M> {
         turn: &mut Turn<'_, M>,
     ) {
         if self.epoch_fixed {
-            self.outbid |= self.epoch < accepted;
+            self.promised_late = self.promised_late.max(accepted);
             return self.epoch_known(core, turn);
         }
         if self.epoch <= accepted {
@@ -477,7 +477,8 @@ impl<M: Machine> Leader<M> {
         if core.log.is_dead() && core.rules.leading.minds_its_log {
             return Err(Leave("Unexpected internal error"));
         }
-        if self.outbid && core.rules.leading.minds_promises {
+        if self.epoch < self.promised_late && core.rules.leading.minds_promises {
+            core.outbid_by = self.promised_late;
             return Err(Leave("A voter has promised a later epoch"));
         }
         if !self.tick_skip {

@@ -185,7 +185,7 @@ impl<M: Machine> Learner<M> {
         self.last_zxid = core.db.last_processed();
         self.phase = Phase::AwaitLeaderInfo;
         self.last_heard = turn.now;
-        let (sid, accepted_epoch) = (core.settings.me, core.promised());
+        let (sid, accepted_epoch) = (core.settings.me, core.bid());
         let version = core.config().version;
         turn.ask(Effect::ToLeader(ToLeader::FollowerInfo { sid, accepted_epoch, version }));
         turn.ask(Effect::Arm(Timer::Learner, core.settings.init_time()));

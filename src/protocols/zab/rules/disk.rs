@@ -109,6 +109,9 @@ pub struct DiskRules {
     /// Whether `currentEpoch` waits for a log whose fsync has failed: that epoch outvotes servers
     /// with longer logs, so the history that it stands for must be on the disk first.
     pub log_synced_before_epoch: bool,
+    /// Whether a log is cut from its last file backwards. `FileTxnLog#truncate` goes forwards, and
+    /// a crash on the way leaves a hole.
+    pub cuts_from_end: bool,
     /// Whether an epoch is remembered only once its file is written.
     pub epoch_after_file: bool,
     /// Whether a log without the snapshot that it follows is taken for the whole history.
@@ -133,6 +136,7 @@ impl DiskRules {
         epoch_found: temporary_epoch,
         log_synced_at_start: false,
         log_synced_before_epoch: false,
+        cuts_from_end: false,
         epoch_after_file: true,
         trusts_log_alone: false,
         amnesiac_votes: false,
@@ -152,6 +156,7 @@ impl DiskRules {
         epoch_found: |file, _, of_zxid| file.max(of_zxid),
         log_synced_at_start: true,
         log_synced_before_epoch: true,
+        cuts_from_end: true,
         ..DiskRules::V3_8_4
     };
 }

@@ -192,7 +192,11 @@ impl ZooKeeperServer {
 
     pub(super) fn truncate_log(&mut self, keep: Zxid, ctx: &mut Ctx<'_>) {
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
-        for (file, records) in files.cuts(keep) {
+        let mut cuts = files.cuts(keep);
+        if self.options.rules.disk.cuts_from_end {
+            cuts.reverse();
+        }
+        for (file, records) in cuts {
             if records == 0 {
                 ctx.remove(file);
             } else {
