@@ -8,6 +8,7 @@ mod bad_year;
 pub mod bill;
 pub mod choice;
 pub mod compare;
+pub mod control;
 pub mod drill;
 pub mod expect;
 pub mod finding;

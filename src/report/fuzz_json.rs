@@ -20,6 +20,8 @@ pub struct Kept<'a> {
     pub claim: &'a str,
     /// How many faults are left.
     pub faults: usize,
+    /// Whether bugs are planted, and other seeds show it about as often without them.
+    pub is_coincidence: bool,
 }
 
 /// The whole search, each of its findings as it is `kept`, and why it says little if it does.
@@ -36,6 +38,7 @@ pub fn searched(searched: &Searched, kept: &[Kept<'_>], doubt: Option<&str>) -> 
             "run": found.run,
             "seed": found.seed,
             "faults": kept.faults,
+            "coincidence": kept.is_coincidence,
             "violating_runs": searched.violating.get(found.violation.property),
         })
     });

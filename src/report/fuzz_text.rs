@@ -9,6 +9,7 @@ use std::fmt::Write;
 
 use super::decimal::rounded;
 use super::paint::{Ink, Paint};
+use crate::campaign::control::Coincidence;
 use crate::campaign::fuzz::Searched;
 use crate::runner::behaviour::Hit;
 
@@ -87,4 +88,12 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
         out.push_str("nothing found\n");
     }
     out
+}
+
+/// Why a finding is not laid to the bugs that are planted.
+pub fn coincidence(Coincidence { honest, planted }: &Coincidence) -> String {
+    format!(
+        "It need not be the plant's doing: of {} other seeds {} show it without, and {} with it.",
+        honest.of, honest.seen, planted.seen
+    )
 }

@@ -123,6 +123,17 @@ fn a_score_goes_on_from_what_these_models_have_found_and_no_others() {
     assert_eq!(score(), (table, searched, 0));
 }
 
+/// Under this root the first finding is a loss that half of all seeds show without the plant.
+#[test]
+fn a_score_counts_no_fault_of_the_design_for_a_plant() {
+    let folder = Folder::new();
+    let score = "fuzz scenarios/fuzz/hdfs-data-rare-beats.toml --score HDFS-1972 --seed 6";
+    let score = format!("{score} --roots 1 --runs 256 --out {}", folder.path("").display());
+    let (table, searched, _) = outcome(&score.split(' ').collect::<Vec<_>>());
+    assert!(searched.contains("need not be the plant's doing"), "{searched}");
+    assert!(table.contains("0 of 1"), "{table}");
+}
+
 #[test]
 fn every_pair_of_faults() {
     let alone = "scenarios/fuzz/zookeeper-quiet.toml --set topology.roles.zookeeper=1";

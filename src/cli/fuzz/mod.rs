@@ -105,7 +105,8 @@ pub(super) struct FuzzArgs {
     keep_going: bool,
 
     /// Plant each historic bug in turn whose name begins so, and tell how soon it is found:
-    /// `--score HDFS,HADOOP`. What was searched before, with these models, is not searched again
+    /// `--score HDFS,HADOOP`. What was searched before, with these models, is not searched again.
+    /// Each finding is stored; one that other seeds show without the plant too counts as a miss
     #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = "Search",
           conflicts_with_all = ["plants", "junit", "sarif", "format"])]
     score: Vec<String>,
@@ -317,12 +318,15 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
                 args.output.print(&report::run_text::run(record, shown));
             }
             args.output.print(&report::fuzz_text::searched(&searched, paint));
-            for Stored { path, shrunk, is_known, .. } in &stored {
+            for Stored { path, shrunk, is_known, coincidence, .. } in &stored {
                 let (path, faults) = (path.display(), shrunk.case.plan.len());
                 let trials = shrunk.trials;
                 args.output.print(&format!("{path}: {faults} faults, after {trials} trials"));
                 if *is_known {
                     args.output.print(KNOWN);
+                }
+                if let Some(both) = coincidence {
+                    args.output.print(&format!("  {}", report::fuzz_text::coincidence(both)));
                 }
             }
         }
@@ -331,6 +335,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
                 file: one.path.display().to_string(),
                 claim: &one.claim,
                 faults: one.shrunk.case.plan.len(),
+                is_coincidence: one.coincidence.is_some(),
             }));
             let json = report::fuzz_json::searched(&searched, &kept, doubt);
             args.output.print(&report::pretty(&json));

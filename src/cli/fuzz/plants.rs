@@ -15,6 +15,7 @@ use super::super::{Failure, compare::models, files::Disk};
 use super::design::{Design, Manner};
 use crate::campaign::fuzz::VERSION;
 use crate::campaign::pool::Pool;
+use crate::report::fuzz_text::coincidence;
 use crate::report::plants_table::{Hunt, Row, table};
 use crate::scenario::FileReader;
 
@@ -77,10 +78,16 @@ fn read(file: &Path) -> BTreeMap<String, Value> {
 fn hunt(design: &Design, how: Manner<'_>, pool: &Pool<'_>) -> Result<Value, Failure> {
     let searched = design.search(how, pool)?;
     let Some(found) = searched.found.first() else { return Ok(json!({ "runs": how.runs })) };
+    let stored = design.store(found, pool)?;
+    let file = stored.path.file_name().unwrap_or_default().to_string_lossy();
+    if let Some(both) = &stored.coincidence {
+        return Ok(json!({ "runs": found.run, "file": file, "missed": coincidence(both) }));
+    }
     Ok(json!({
+        "file": file,
         "runs": found.run,
         "events": found.events,
         "property": found.violation.property,
-        "faults": design.shrink(found, pool)?.case.plan.len(),
+        "faults": stored.shrunk.case.plan.len(),
     }))
 }

@@ -12,6 +12,7 @@ use super::super::files::Disk;
 use super::super::which::WhichRun;
 use super::super::{Failure, compare};
 use super::design::Design;
+use crate::campaign::control::{Coincidence, coincidence};
 use crate::campaign::finding::Workbench;
 use crate::campaign::fuzz::{Aborted, Circling, Found};
 use crate::campaign::pool::Pool;
@@ -43,11 +44,13 @@ pub(super) struct Stored {
     pub(super) record: Record,
     /// Whether its plan seems to break nothing of the kind without the releases' known faults.
     pub(super) is_known: bool,
+    /// Why it is not laid to the bugs that are planted.
+    pub(super) coincidence: Option<Coincidence>,
 }
 
 impl Design {
     /// The smallest case that breaks the same property.
-    pub(super) fn shrink(&self, found: &Found, pool: &Pool<'_>) -> Result<Shrunk, Failure> {
+    fn shrink(&self, found: &Found, pool: &Pool<'_>) -> Result<Shrunk, Failure> {
         let warm = |sets: &[String]| self.warm(sets, found.seed);
         let unplanted = Design { plants: Vec::new(), ..self.clone() };
         let honest = |sets: &[String]| unplanted.warm(sets, found.seed);
@@ -55,6 +58,26 @@ impl Design {
         let (plan, property) = (found.plan.clone(), found.violation.property);
         let shrunk = Workbench::new(&warm).shrink(plan, property, honest.as_ref(), pool);
         shrunk.map_err(|panicked| Failure::of_run(&panicked, self.reproduce.clone()))
+    }
+
+    /// Whether a case breaks the property of a finding about as often without the plants.
+    fn control(
+        &self,
+        case: &Case,
+        found: &Found,
+        pool: &Pool<'_>,
+    ) -> Result<Option<Coincidence>, Failure> {
+        if self.plants.is_empty() {
+            return Ok(None);
+        }
+        let breaks = |design: &Design, seed| {
+            let judged = Workbench::new(&|sets| design.warm(sets, seed)).judge(case);
+            let mut violations = judged.iter().flat_map(|judged| &judged.violations);
+            violations.any(|again| again.property == found.violation.property)
+        };
+        let honest = Design { plants: Vec::new(), ..self.clone() };
+        coincidence(found.seed, [&|seed| breaks(&honest, seed), &|seed| breaks(self, seed)], pool)
+            .map_err(|panicked| Failure::of_run(&panicked, self.reproduce.clone()))
     }
 
     /// Writes a case as a scenario; `told`: what happens in it, and which run found it.
@@ -140,6 +163,7 @@ impl Design {
     /// Shrinks a finding and writes it.
     pub(super) fn store(&self, found: &Found, pool: &Pool<'_>) -> Result<Stored, Failure> {
         let mut shrunk = self.shrink(found, pool)?;
+        let coincidence = self.control(&shrunk.case, found, pool)?;
         let property = found.violation.property;
         let mut finding = self.finding(property, found.seed);
         let told = [found.violation.claim.as_str(), &format!("run {}", found.run)];
@@ -177,7 +201,7 @@ impl Design {
             let mended = || which.simulate((*self.registry).clone(), Watch::default());
             is_known = is_known && !breaks(&mended()?.record);
         }
-        Ok(Stored { path, shrunk, claim, record, is_known })
+        Ok(Stored { path, shrunk, claim, record, is_known, coincidence })
     }
 }
 
