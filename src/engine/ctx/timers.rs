@@ -104,8 +104,8 @@ impl Ctx<'_> {
     }
 
     /// Says that the timer of this step ends a wait that began in an earlier step
-    /// ([`Ctx::event`]), however often a loop has armed it anew for what was left. Only the critical
-    /// path reads it.
+    /// ([`Ctx::event`]), however often a loop has armed it anew for what was left. Only the
+    /// critical path reads it.
     pub fn timer_counts_from(&mut self, began: EventId) {
         self.core.causes.deadline(self.core.event, began);
     }
