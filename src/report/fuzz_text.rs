@@ -97,3 +97,8 @@ pub fn coincidence(Coincidence { honest, planted }: &Coincidence) -> String {
         honest.of, honest.seen, planted.seen
     )
 }
+
+/// The claim of a finding, and why it is not laid to the bugs that are planted, if it is not.
+pub fn doubted(claim: &str, doubt: Option<Coincidence>) -> String {
+    doubt.map_or(claim.to_string(), |both| format!("{claim}. {}", coincidence(&both)))
+}

@@ -132,6 +132,9 @@ fn a_score_counts_no_fault_of_the_design_for_a_plant() {
     let (table, searched, _) = outcome(&score.split(' ').collect::<Vec<_>>());
     assert!(searched.contains("need not be the plant's doing"), "{searched}");
     assert!(table.contains("0 of 1"), "{table}");
+    let file = searched.split('"').find(|word| word.ends_with(".toml")).expect(&searched);
+    let stored = folder.read(file).replace("\n# ", " ");
+    assert!(stored.contains("need not be the plant's doing"), "{stored}");
 }
 
 #[test]

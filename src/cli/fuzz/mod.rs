@@ -414,7 +414,7 @@ fn told(design: &Design, scenario: &Scenario, (found, stored): (&Found, &Stored)
         file,
         line,
         property: Some(found.violation.property.to_string()),
-        claim: stored.claim.clone(),
+        claim: report::fuzz_text::doubted(&stored.claim, stored.coincidence),
         reproduce: replay_of(&stored.path),
         fingerprint: report::run_json::hex(stored.record.history_digest),
     }

@@ -19,6 +19,7 @@ use crate::campaign::pool::Pool;
 use crate::campaign::shrink::{Case, Shrunk};
 use crate::engine::digest::hash;
 use crate::engine::time::SimTime;
+use crate::report::fuzz_text::doubted;
 use crate::report::run_json::hex;
 use crate::runner::{Record, Watch};
 use crate::scenario::model::Finding;
@@ -190,7 +191,7 @@ impl Design {
         // The smaller run has other times, and perhaps other services.
         let again = record.violations.iter().find(|again| again.property == finding.property);
         let claim = again.map_or(told[0], |again| &again.claim).to_string();
-        self.write(&shrunk.case, &finding, [&claim, told[1]])?;
+        self.write(&shrunk.case, &finding, [&doubted(&claim, coincidence), told[1]])?;
         if !breaks(&record) {
             complain(&format!("{}: the stored run does not show it", path.display()));
         }
