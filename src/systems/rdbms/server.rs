@@ -51,11 +51,15 @@ pub(super) const PATIENCE: u32 = 15;
 pub(super) const RESTORED: u32 = 16;
 pub(super) const FORCED: u32 = 17;
 
+const ROOM_NAME: &str = "pause before a full disk";
+const LOCK_WAIT_NAME: &str = "database lock wait time-out";
+const SEMI_SYNC_NAME: &str = "semi-synchronous time-out";
+
 /// The server holds a statement back meanwhile; no client tries anything again.
 pub(super) const WAITS: [(&str, &str); 3] = [
-    ("pause before a full disk", "database wait"),
-    ("database lock wait time-out", "database wait"),
-    ("semi-synchronous time-out", "database wait"),
+    (ROOM_NAME, "database wait"),
+    (LOCK_WAIT_NAME, "database wait"),
+    (SEMI_SYNC_NAME, "database wait"),
 ];
 
 /// `MY_WAIT_FOR_USER_TO_FIX_PANIC`: a write to a full disk is tried again so often (MDEV-27803).
@@ -235,9 +239,9 @@ impl Process for Database {
         match tag.kind {
             START => "database start",
             FLUSHED => "database log",
-            ROOM => "pause before a full disk",
-            LOCK_WAIT => "database lock wait time-out",
-            SEMI_SYNC => "semi-synchronous time-out",
+            ROOM => ROOM_NAME,
+            LOCK_WAIT => LOCK_WAIT_NAME,
+            SEMI_SYNC => SEMI_SYNC_NAME,
             STANDING_WRITTEN => "database standing",
             SOURCE => "replica connect retry or net time-out",
             APPLY | APPLIED => "replica apply",
