@@ -24,6 +24,7 @@ mod html;
 mod impala;
 mod keys;
 mod keys_move;
+mod known_faults;
 mod look;
 mod mended;
 mod metastore;
