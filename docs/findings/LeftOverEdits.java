@@ -1,6 +1,7 @@
 package org.apache.hadoop.hdfs.qjournal.client;
 
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,12 +18,15 @@ import org.apache.hadoop.hdfs.server.namenode.NameNodeLayoutVersion;
  * past them, it shows them to whoever wants to begin writing, and that one ends itself.
  *
  * <p>Needs hadoop-hdfs and hadoop-common 3.4.1 with their test jars. The argument is a new folder.
+ * With a second one, `cache`, edits are tailed in progress, and that JournalNode is only cut off.
  */
 public final class LeftOverEdits {
   private static final int LAYOUT = NameNodeLayoutVersion.CURRENT_LAYOUT_VERSION;
 
   public static void main(String[] arguments) throws Exception {
+    boolean hasCache = arguments.length > 1;
     Configuration conf = new Configuration();
+    conf.setBoolean("dfs.ha.tail-edits.in-progress", hasCache);
     conf.setInt("ipc.client.connect.max.retries", 0);
     conf.setInt("ipc.client.connection.maxidletime", 200);
     MiniJournalCluster journals =
@@ -35,16 +39,25 @@ public final class LeftOverEdits {
     QJMTestUtil.writeTxns(open, 1, 3);
     Thread.sleep(1_000); // the third copy is not awaited
     sendToOne(conf, journals.getJournalNode(0).getBoundIpcAddress());
-    journals.getJournalNode(0).stopAndJoin(0);
-    System.out.println("edits 4 to 6 are in journal 0 alone, which dies");
+    String reached = journals.getQuorumJournalURI(QJMTestUtil.JID).toString();
+    if (hasCache) {
+      reached = reached.replaceFirst(":[0-9]+;", ":1;");
+    } else {
+      journals.getJournalNode(0).stopAndJoin(0);
+    }
+    System.out.println(
+        "edits 4 to 6 are in journal 0 alone, which " + (hasCache ? "is cut off" : "dies"));
 
-    QuorumJournalManager second = manager(conf, journals);
+    QuorumJournalManager second =
+        new QuorumJournalManager(conf, URI.create(reached), QJMTestUtil.FAKE_NSINFO);
     second.recoverUnfinalizedSegments();
     QJMTestUtil.writeTxns(second.startLogSegment(4, LAYOUT), 4, 1);
     Thread.sleep(1_000); // until its calls to the dead one have failed
     System.out.println("a second writer has recovered the log and written its own edit 4");
 
-    journals.restartJournalNode(0);
+    if (!hasCache) {
+      journals.restartJournalNode(0);
+    }
     journals.getJournalNode(1).stopAndJoin(0);
     System.out.println("journal 0 is back, journal 1 is dead");
     promote(conf, journals);
@@ -69,6 +82,9 @@ public final class LeftOverEdits {
     List<EditLogInputStream> found = new ArrayList<>();
     next.selectInputStreams(found, 5, true, false);
     System.out.println("  the next writer recovers; streams from edit 5 on: " + found.size());
+    if (conf.getBoolean("dfs.ha.tail-edits.in-progress", false)) {
+      found.forEach(stream -> System.out.println("    " + stream.getName()));
+    }
   }
 
   /** As if the writer died before the others had them. */

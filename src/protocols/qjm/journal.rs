@@ -510,6 +510,9 @@ impl<E: Clone> Journal<E> {
         if next < since {
             return Err(Refusal::NewerTxnId { highest: self.highest });
         }
+        if self.settings.rules.cache_ends_with_log && self.segments.ended_before(self.highest) {
+            return Err(Refusal::CacheMiss); // it holds edits that a recovery has dropped
+        }
         cache.retrieve(since, max)
     }
 

@@ -74,6 +74,8 @@ pub struct JournalRules {
     pub finalize_syncs: bool,
     /// Whether a file that was left open counts no further than to where a later one begins.
     pub later_file_supersedes: bool,
+    /// Whether readers are sent to the files while the cache reaches beyond a log that has ended.
+    pub cache_ends_with_log: bool,
 }
 
 impl JournalRules {
@@ -99,6 +101,7 @@ impl JournalRules {
         syncs_at_start: false,        // `Journal#acceptRecovery`: "already have up-to-date logs"
         finalize_syncs: false,        // `EditLogFileOutputStream#close`
         later_file_supersedes: false, // `FileJournalManager#getRemoteEditLogs`
+        cache_ends_with_log: false,   // `Journal#getJournaledEdits`
     };
 
     /// Without what 3.4.1 is known to do wrong (docs/FINDINGS.md).
@@ -110,6 +113,7 @@ impl JournalRules {
             syncs_at_start: true,
             finalize_syncs: true,
             later_file_supersedes: true,
+            cache_ends_with_log: true,
             ..self
         }
     }

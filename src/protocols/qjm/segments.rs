@@ -129,11 +129,16 @@ impl Segments {
 
     /// The file that sorts last; at one start a finalized file sorts after one in progress.
     pub fn latest(&self) -> Option<LogFile> {
-        self.iter().last()
+        self.iter().next_back()
+    }
+
+    /// Whether the last file is finalized, and does not reach `txid`.
+    pub fn ended_before(&self, txid: TxId) -> bool {
+        self.latest().is_some_and(|file| !file.in_progress && file.last() < Some(txid))
     }
 
     /// All files in the order of their names.
-    pub fn iter(&self) -> impl Iterator<Item = LogFile> {
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = LogFile> {
         self.files.iter().flat_map(|(start, files)| {
             let file =
                 |in_progress| move |edits: u64| LogFile { start: *start, edits, in_progress };

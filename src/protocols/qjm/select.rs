@@ -314,7 +314,10 @@ fn merge<'a>(
     rules: &ReaderRules,
 ) -> Vec<Stream> {
     let mut all: Vec<(SegmentState, LoggerId)> = Vec::new();
+    // Also of segments that are not yet known to be durable: they have ended the one before.
+    let mut starts: Vec<TxId> = Vec::new();
     for (logger, manifest) in manifests.take(rules.manifests) {
+        starts.extend(manifest.segments.iter().map(|segment| segment.start));
         for segment in &manifest.segments {
             let mut segment = *segment;
             if wanted.only_durable && (rules.ends_at_commit)(wanted, &segment) {
@@ -328,7 +331,6 @@ fn merge<'a>(
         }
     }
     if wanted.only_durable && wanted.in_progress_ok && rules.minds_later {
-        let starts: Vec<TxId> = all.iter().map(|(segment, _)| segment.start).collect();
         let overlaps =
             |one: &SegmentState| starts.iter().any(|at| one.start < *at && *at <= one.end);
         all.retain(|(segment, _)| !(segment.in_progress && overlaps(segment)));
@@ -408,16 +410,20 @@ mod tests {
     /// docs/FINDINGS.md: journal 0 has missed the recovery that ended the first segment at 3.
     #[test]
     fn the_dropped_end_of_an_old_segment_is_read_first_but_in_the_mended_profile() {
-        let open = |start, end| Manifest {
+        let open = |start, end, committed| Manifest {
             segments: vec![SegmentState { start: TxId(start), end: TxId(end), in_progress: true }],
-            committed: Some(TxId(6)),
+            committed: Some(TxId(committed)),
         };
-        let (stale, fresh) = (open(1, 4), open(4, 6));
-        let first = |rules: ReaderRules| {
-            let manifests = [(LoggerId(0), &stale), (LoggerId(1), &fresh)].into_iter();
-            merge(manifests, &Wanted { from: TxId(4), ..FROM_1 }, &rules)[0].start.0
+        let first = |stale: Manifest, fresh: Manifest| {
+            [ReaderRules::HONEST, ReaderRules::HONEST.mended()].map(|rules| {
+                let manifests = [(LoggerId(0), &stale), (LoggerId(1), &fresh)].into_iter();
+                let streams = merge(manifests, &Wanted { from: TxId(4), ..FROM_1 }, &rules);
+                streams.first().map(|stream| stream.start.0)
+            })
         };
-        assert_eq!([ReaderRules::HONEST, ReaderRules::HONEST.mended()].map(first), [1, 4]);
+        assert_eq!(first(open(1, 4, 6), open(4, 6, 6)), [Some(1), Some(4)]);
+        // Its calls were sent last, so it alone has heard of the new segment's first commit.
+        assert_eq!(first(open(1, 4, 4), open(4, 4, 3)), [Some(1), None]);
     }
 
     /// docs/FINDINGS.md: the first two hold other edits at the third place.

@@ -65,6 +65,17 @@ fn a_purge_moves_aside_what_this_process_did_not_begin_last() {
     assert_eq!(stage.asked(), [""; 0]);
 }
 
+#[test]
+fn a_mended_purge_leaves_the_edits_of_an_earlier_life_where_they_are() {
+    let segments = vec![file(1, 3, false), file(4, 3, true)];
+    let stored = Stored { namespace: Some(NAMESPACE), segments, ..Stored::default() };
+    let mut stage = Stage::found(stored);
+    stage.journal.settings.rules = JournalRules::HONEST.mended();
+    let info = stage.info(1);
+    assert_eq!(stage.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }), YES);
+    assert_eq!(stage.manifest(4, true).segments, [in_progress(4, 6)]);
+}
+
 /// HDFS-16645: a file that a restart left open lies beside the next one, until a purge.
 #[test]
 fn overlapping_segments_are_not_listed() {
@@ -106,6 +117,34 @@ fn edits_that_a_recovery_dropped_are_listed_until_a_restart_unless_that_is_mende
     assert_eq!(listed, [in_progress(1, 6)]);
     let stored = Stored { namespace: Some(NAMESPACE), segments, ..Stored::default() };
     assert_eq!(Stage::found(stored).manifest(5, true).segments, []);
+}
+
+/// As docs/findings/LeftOverEdits.java saw of real JournalNodes with a cache.
+#[test]
+fn edits_that_a_recovery_dropped_are_served_from_memory_unless_that_is_mended() {
+    let recovered: fn(&mut Stage) = |stage| {
+        stage.download = Some(1);
+        stage.new_epoch(3).unwrap();
+        stage.accept(3, 4, 4).unwrap();
+        stage.finalize(3, 4, 4).unwrap();
+    };
+    let synced: fn(&mut Stage) = |stage| {
+        let info = RequestInfo { committed: Some(TxId(4)), ..stage.info(1) };
+        stage.heartbeat(info).unwrap();
+        assert!(stage.journal.take_synced(TxId(1), TxId(4)));
+    };
+    let served = |rules: JournalRules, ends_log: fn(&mut Stage)| {
+        let mut stage = Stage::writing(1, 6);
+        stage.journal.settings.rules = rules;
+        ends_log(&mut stage);
+        stage.call(Call::JournaledEdits { since: TxId(5), max: 9 })
+    };
+    let (mended, last_two) = (JournalRules::HONEST.mended(), Answer::Edits { edits: vec![5, 6] });
+    for drops_them in [recovered, synced] {
+        assert_eq!(served(JournalRules::HONEST, drops_them), Ok(last_two.clone()));
+        assert_eq!(served(mended, drops_them), Err(Refusal::CacheMiss));
+    }
+    assert_eq!(served(mended, |stage| assert_eq!(stage.finalize(1, 1, 6), YES)), Ok(last_two));
 }
 
 /// docs/FINDINGS.md: the syncer fetches a segment of which half is there.
