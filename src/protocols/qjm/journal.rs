@@ -44,6 +44,7 @@ pub(super) enum Waiting<E> {
         start: TxId,
         end: TxId,
     },
+    SyncingAgain(Accepted),
     Downloading {
         accepted: Accepted,
     },
@@ -74,8 +75,8 @@ pub struct Journal<E> {
     pub(super) open: Option<Open>,
     /// `FileJournalManager#currentInProgress`: the file that this process began last.
     current: Option<TxId>,
-    /// The segment whose last batch was not synced, since a quorum had it already.
-    lagging: Option<TxId>,
+    /// The segment whose last batch is not synced: a quorum had it already, or the sync failed.
+    pub(super) unsynced: Option<TxId>,
     pub(super) highest: TxId,
     pub(super) cache: Option<Cache<E>>,
     pub(super) waiting: Option<Waiting<E>>,
@@ -108,7 +109,7 @@ impl<E: Clone> Journal<E> {
             serial: None,
             open: None,
             current: None,
-            lagging: None,
+            unsynced: None,
             highest: TxId::default(),
             cache: settings.cache_bytes.map(Cache::new),
             waiting: None,
@@ -229,6 +230,10 @@ impl<E: Clone> Journal<E> {
             (true, Waiting::Syncing { last, batch }) => self.on_synced(last, batch, out),
             (true, waiting) => self.on_stored(waiting, out),
             (false, Waiting::Creating { .. }) => out.ask(Ask::Exit),
+            (false, Waiting::Syncing { .. }) => {
+                self.unsynced = self.open.map(|open| open.start);
+                refuse(Refusal::DiskFailed, out);
+            }
             (false, _) => refuse(Refusal::DiskFailed, out),
         }
     }
@@ -262,8 +267,12 @@ impl<E: Clone> Journal<E> {
             }
             Waiting::Syncing { last, batch } => self.on_synced(last, batch, out),
             Waiting::Finalizing { start, end } => {
-                self.lagging = None;
+                self.unsynced = None;
                 self.on_finalize(start, end, out);
+            }
+            Waiting::SyncingAgain(accepted) => {
+                self.unsynced = None;
+                self.decide(accepted, None, out);
             }
             Waiting::Accepting { accepted, downloaded } => {
                 self.after_accept(accepted, downloaded, out);
@@ -354,7 +363,7 @@ impl<E: Clone> Journal<E> {
         self.segments.grow(segment, count);
         out.ask(Ask::Append { writer: info.epoch, segment, first, edits: batch.edits });
 
-        self.lagging = (!needs_sync).then_some(segment);
+        self.unsynced = (!needs_sync).then_some(segment);
         if needs_sync {
             self.waiting = Some(Waiting::Syncing { last, batch: kept });
             out.ask(Ask::Sync(segment));
@@ -398,7 +407,7 @@ impl<E: Clone> Journal<E> {
     #[cold]
     fn on_finalize(&mut self, start: TxId, end: TxId, out: &mut impl Sink<Ask<E>>) {
         let is_in_progress = matches!(self.segments.at(start), Ok(Some(file)) if file.in_progress);
-        if self.settings.rules.finalize_syncs && self.lagging == Some(start) && is_in_progress {
+        if self.settings.rules.finalize_syncs && self.unsynced == Some(start) && is_in_progress {
             self.waiting = Some(Waiting::Finalizing { start, end });
             return out.ask(Ask::Sync(start));
         }

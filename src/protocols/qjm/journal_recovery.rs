@@ -144,8 +144,7 @@ impl<E: Clone> Journal<E> {
 
         match on_disk {
             Some(current) if current.end == segment.end => {
-                self.decide(accepted, None, out); // the length is compared, not the content
-                return;
+                return self.keep(accepted, out); // the length is compared, not the content
             }
             Some(current) => {
                 if let Err(refusal) = self.admit_replacement(&current, &segment) {
@@ -159,6 +158,17 @@ impl<E: Clone> Journal<E> {
         }
         self.waiting = Some(Waiting::Downloading { accepted });
         out.ask(Ask::Download { from, segment, epoch });
+    }
+
+    /// The copy that is here will do. Upstream does not ask whether its last sync has failed.
+    fn keep(&mut self, accepted: Accepted, out: &mut impl Sink<Ask<E>>) {
+        let (rules, SegmentState { start, end, .. }) = (&self.settings.rules, accepted.segment);
+        let is_owed = self.unsynced == Some(start) && (rules.needs_sync)(end, self.committed);
+        if rules.accept_syncs && is_owed {
+            self.waiting = Some(Waiting::SyncingAgain(accepted));
+            return out.ask(Ask::Sync(start));
+        }
+        self.decide(accepted, None, out);
     }
 
     fn admit_replacement(
@@ -189,7 +199,12 @@ impl<E: Clone> Journal<E> {
     }
 
     /// `persistPaxosData`.
-    fn decide(&mut self, accepted: Accepted, downloaded: Option<u64>, out: &mut impl Sink<Ask<E>>) {
+    pub(super) fn decide(
+        &mut self,
+        accepted: Accepted,
+        downloaded: Option<u64>,
+        out: &mut impl Sink<Ask<E>>,
+    ) {
         let has_directory = !self.is_copied || self.settings.rules.makes_paxos_directory;
         if !has_directory {
             return refuse(Refusal::DiskFailed, out);

@@ -70,7 +70,9 @@ pub struct JournalRules {
     pub whole_counts_alone: bool,
     /// Whether a start syncs the edits that it finds: a kill may have left them in memory alone.
     pub syncs_at_start: bool,
-    /// Whether a journal that lagged syncs a segment before its name says that it is whole.
+    /// Whether a sync that has failed is made up for before a recovery counts on this copy.
+    pub accept_syncs: bool,
+    /// Whether what a segment has unsynced is synced before its name says that it is whole.
     pub finalize_syncs: bool,
     /// Whether a file that was left open counts no further than to where a later one begins.
     pub later_file_supersedes: bool,
@@ -99,6 +101,7 @@ impl JournalRules {
         purge_spares_edits: false,    // `FileJournalManager#isStaleInProgressLog`
         whole_counts_alone: false,    // `FileJournalManager#getLogFile`
         syncs_at_start: false,        // `Journal#acceptRecovery`: "already have up-to-date logs"
+        accept_syncs: false,          // likewise
         finalize_syncs: false,        // `EditLogFileOutputStream#close`
         later_file_supersedes: false, // `FileJournalManager#getRemoteEditLogs`
         cache_ends_with_log: false,   // `Journal#getJournaledEdits`
@@ -111,6 +114,7 @@ impl JournalRules {
             purge_spares_edits: true,
             whole_counts_alone: true,
             syncs_at_start: true,
+            accept_syncs: true,
             finalize_syncs: true,
             later_file_supersedes: true,
             cache_ends_with_log: true,

@@ -189,3 +189,24 @@ fn only_the_mended_journal_syncs_what_it_lagged_with_before_it_finalizes() {
     assert_eq!(asked_by(JournalRules::HONEST), ["finalize 1-2"]);
     assert_eq!(asked_by(JournalRules::HONEST.mended()), ["sync 1", "finalize 1-2"]);
 }
+
+/// The batch is in the file all the same, so a recovery sees no need to fetch it.
+#[test]
+fn only_the_mended_journal_makes_up_for_a_failed_sync_before_it_is_counted_on() {
+    let asked_by = |rules: JournalRules, call: fn(&mut Stage) -> Reply<u64>| {
+        let (mut stage, mut out) = (Stage::writing(1, 1), Outbox::default());
+        stage.journal.settings.rules = rules;
+        let (info, segment, first, edits) = (stage.info(1), TxId(1), TxId(2), Arc::from([2]));
+        let batch = Call::Journal { info, segment, first, edits, bytes: 1 };
+        stage.journal.step(Input::Called(batch), &mut out);
+        stage.journal.step(Input::Stored { ok: false }, &mut out);
+        stage.new_epoch(2).unwrap();
+        stage.asked();
+        assert_eq!(call(&mut stage), YES);
+        stage.asked().join(", ")
+    };
+    let (stock, mended) = (JournalRules::HONEST, JournalRules::HONEST.mended());
+    assert_eq!(asked_by(stock, |stage| stage.accept(2, 1, 2)), "scan 2, accept 1-2");
+    assert_eq!(asked_by(mended, |stage| stage.accept(2, 1, 2)), "scan 2, sync 1, accept 1-2");
+    assert_eq!(asked_by(mended, |stage| stage.finalize(2, 1, 2)), "sync 1, scan 2, finalize 1-2");
+}
