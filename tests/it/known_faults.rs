@@ -44,3 +44,16 @@ fn a_call_that_is_older_than_the_image_is_carried_out_twice_unless_that_is_mende
     let is_twice = |run: &Record| run.violations.iter().any(|one| one.property == "service/once");
     assert_eq!(shown("../fuzz/hdfs-ha-busy", &sets, 20, is_twice), [true, false]);
 }
+
+/// The JournalNodes die with a batch in memory, and have no room to sync it when they start.
+#[test]
+fn a_recovery_finalizes_what_is_on_no_disk_unless_that_is_mended() {
+    let faults =
+        "fault=[{ kind='disk-stall', target='journalnode', pick='all', at='0s', for='3s' },
+        { kind='kill', target='journalnode', pick='all', at='2s', for='1ms' },
+        { kind='disk-full', target='journalnode', pick='all', at='3100ms', for='4s' },
+        { kind='supervise', target='namenode', pick='all', at='3s', until='never' },
+        { kind='power-loss', target='servers', on={ mark='nn/caught-up' }, for='1ms' }]";
+    let is_short = |run: &Record| run.exits.iter().any(|exit| exit.reason.contains("broke off"));
+    assert_eq!(shown("../fuzz/hdfs-ha", &[faults, "run.jitter=0s"], 16, is_short), [true, false]);
+}

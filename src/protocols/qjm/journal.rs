@@ -1,6 +1,6 @@
 //! Journal: one copy of the shared edit log, on one JournalNode.
 //!
-//! Here: promises, the open segment, every guard, and the order in which the disk is asked.
+//! Here: promises, the open segment, the guards of a write, the order in which the disk is asked.
 //! Never here: sockets, the monitor around it, dice, clocks, names of NameNodes, faults.
 //! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/MODELS.md, "qjm".
 //! Left out: upgrade and rollback of the storage layout; Java `assert` (off in production).
@@ -14,7 +14,7 @@ pub use super::journal_words::{
 
 use super::cache::Cache;
 use super::segments::{LogFile, Segments};
-use super::{Answer, Call, Epoch, Manifest, Refusal, RequestInfo, TxId};
+use super::{Answer, Call, Epoch, Refusal, RequestInfo, TxId};
 use crate::collections::{OrdMap, OrdSet};
 use crate::protocols::Sink;
 
@@ -74,9 +74,10 @@ pub struct Journal<E> {
     pub(super) serial: Option<u64>,
     pub(super) open: Option<Open>,
     /// `FileJournalManager#currentInProgress`: the file that this process began last.
-    current: Option<TxId>,
-    /// The segment whose last batch is not synced: a quorum had it already, or the sync failed.
-    pub(super) unsynced: Option<TxId>,
+    pub(super) current: Option<TxId>,
+    /// Segments whose end may be in memory alone: a quorum had it already, its sync failed, or an
+    /// earlier life wrote it.
+    pub(super) unsynced: OrdSet<TxId>,
     pub(super) highest: TxId,
     pub(super) cache: Option<Cache<E>>,
     pub(super) waiting: Option<Waiting<E>>,
@@ -109,7 +110,7 @@ impl<E: Clone> Journal<E> {
             serial: None,
             open: None,
             current: None,
-            unsynced: None,
+            unsynced: OrdSet::new(),
             highest: TxId::default(),
             cache: settings.cache_bytes.map(Cache::new),
             waiting: None,
@@ -117,6 +118,8 @@ impl<E: Clone> Journal<E> {
         if let Ok(Some(latest)) = journal.scan_for_latest(out) {
             journal.highest = latest.last().unwrap_or_default();
         }
+        let left_open = journal.segments.iter().filter(|file| file.in_progress);
+        journal.unsynced = left_open.map(|file| file.start).collect();
         journal
     }
 
@@ -136,6 +139,11 @@ impl<E: Clone> Journal<E> {
                 unreachable!("the monitor lets one call in, until its answer")
             }
         }
+    }
+
+    /// What the start found of the segment at `start` is on the disk now.
+    pub fn found_is_synced(&mut self, start: TxId) {
+        self.unsynced.remove(&start);
     }
 
     /// A write to the segment at `start` failed; its file holds so many edits.
@@ -231,7 +239,7 @@ impl<E: Clone> Journal<E> {
             (true, waiting) => self.on_stored(waiting, out),
             (false, Waiting::Creating { .. }) => out.ask(Ask::Exit),
             (false, Waiting::Syncing { .. }) => {
-                self.unsynced = self.open.map(|open| open.start);
+                self.unsynced.extend(self.open.map(|open| open.start));
                 refuse(Refusal::DiskFailed, out);
             }
             (false, _) => refuse(Refusal::DiskFailed, out),
@@ -267,11 +275,11 @@ impl<E: Clone> Journal<E> {
             }
             Waiting::Syncing { last, batch } => self.on_synced(last, batch, out),
             Waiting::Finalizing { start, end } => {
-                self.unsynced = None;
+                self.unsynced.remove(&start);
                 self.on_finalize(start, end, out);
             }
             Waiting::SyncingAgain(accepted) => {
-                self.unsynced = None;
+                self.unsynced.remove(&accepted.segment.start);
                 self.decide(accepted, None, out);
             }
             Waiting::Accepting { accepted, downloaded } => {
@@ -363,11 +371,12 @@ impl<E: Clone> Journal<E> {
         self.segments.grow(segment, count);
         out.ask(Ask::Append { writer: info.epoch, segment, first, edits: batch.edits });
 
-        self.unsynced = (!needs_sync).then_some(segment);
         if needs_sync {
+            self.unsynced.remove(&segment);
             self.waiting = Some(Waiting::Syncing { last, batch: kept });
             out.ask(Ask::Sync(segment));
         } else {
+            self.unsynced.insert(segment);
             self.written(last, out); // a quorum has it: this copy is catching up
         }
     }
@@ -407,7 +416,7 @@ impl<E: Clone> Journal<E> {
     #[cold]
     fn on_finalize(&mut self, start: TxId, end: TxId, out: &mut impl Sink<Ask<E>>) {
         let is_in_progress = matches!(self.segments.at(start), Ok(Some(file)) if file.in_progress);
-        if self.settings.rules.finalize_syncs && self.unsynced == Some(start) && is_in_progress {
+        if self.settings.rules.finalize_syncs && self.unsynced.contains(&start) && is_in_progress {
             self.waiting = Some(Waiting::Finalizing { start, end });
             return out.ask(Ask::Sync(start));
         }
@@ -431,6 +440,7 @@ impl<E: Clone> Journal<E> {
                     }
                 }
                 self.segments.finalize(start, end);
+                self.unsynced.remove(&start);
                 self.current = self.current.filter(|current| *current != start);
                 out.ask(Ask::Finalize { start, end });
             }
@@ -443,101 +453,6 @@ impl<E: Clone> Journal<E> {
         }
         self.forget_accepted(start, out);
         answer(Answer::Done, out);
-    }
-
-    /// `purgeLogsOlderThan`. What an earlier life or a lost writer left open is stale: it is moved
-    /// aside, acknowledged edits and all.
-    #[cold]
-    fn on_purge(&mut self, min: TxId, out: &mut impl Sink<Ask<E>>) {
-        let files: Vec<LogFile> = self.segments.iter().collect();
-        for file in files {
-            let is_old = match file.in_progress {
-                true => file.start < min,
-                false => file.last().is_none_or(|last| last < min),
-            };
-            if is_old {
-                if file.in_progress {
-                    self.segments.drop_in_progress(file.start);
-                } else {
-                    self.segments.drop_finalized(file.start);
-                }
-                out.ask(Ask::Purge(file));
-            } else if file.in_progress
-                && self.current != Some(file.start)
-                && !(self.settings.rules.purge_spares_edits && 0 < file.edits)
-            {
-                self.move_aside(file.start, out);
-            }
-        }
-        let downloads: OrdSet<(TxId, Epoch)> = self.downloads.keys().copied().collect();
-        for (start, epoch) in downloads.into_iter().filter(|(start, _)| *start < min) {
-            self.downloads.remove(&(start, epoch));
-            out.ask(Ask::PurgeDownload { start, epoch });
-        }
-        let decisions: Vec<TxId> = self.accepted.range(..min).map(|(start, _)| *start).collect();
-        for start in decisions {
-            self.forget_accepted(start, out);
-        }
-        answer(Answer::Done, out);
-    }
-
-    /// `format`: not over a journal that holds another namespace.
-    #[cold]
-    fn on_format(&mut self, namespace: u64, out: &mut impl Sink<Ask<E>>) {
-        if self.namespace.is_some_and(|held| held != namespace) {
-            return refuse(Refusal::AlreadyFormatted, out);
-        }
-        self.waiting = Some(Waiting::Formatting { namespace });
-        out.ask(Ask::Format { namespace });
-    }
-
-    /// `getEditLogManifest`: each file in progress is scanned for its end.
-    #[cold]
-    fn manifest(
-        &self,
-        since: TxId,
-        in_progress_ok: bool,
-        out: &mut impl Sink<Ask<E>>,
-    ) -> Result<Manifest, Refusal> {
-        for file in self.segments.iter().filter(|file| in_progress_ok && file.in_progress) {
-            out.ask(Ask::Scan { edits: file.edits });
-        }
-        let supersedes = in_progress_ok && self.settings.rules.later_file_supersedes;
-        let in_force = supersedes.then(|| self.segments.in_force_from(since));
-        let files = in_force.as_ref().unwrap_or(&self.segments);
-        let segments = files.manifest(since, in_progress_ok, self.highest)?;
-        Ok(Manifest { segments, committed: self.committed })
-    }
-
-    /// `getJournaledEdits`.
-    fn journaled_edits(&self, since: TxId, max: u64) -> Result<Vec<E>, Refusal> {
-        let Some(cache) = &self.cache else { return Err(Refusal::CacheDisabled) };
-        let next = self.highest.plus(1);
-        if since == next || (next < since && !self.settings.rules.admits_lag) {
-            return Ok(Vec::new());
-        }
-        if next < since {
-            return Err(Refusal::NewerTxnId { highest: self.highest });
-        }
-        if self.settings.rules.cache_ends_with_log && self.segments.ended_before(self.highest) {
-            return Err(Refusal::CacheMiss); // it holds edits that a recovery has dropped
-        }
-        cache.retrieve(since, max)
-    }
-
-    /// `moveTmpSegmentToCurrent`: whether the syncer may move its download in. Only what a quorum
-    /// is known to have is taken over unasked.
-    pub fn take_synced(&mut self, start: TxId, end: TxId) -> bool {
-        let taken = self.committed.is_some_and(|committed| end <= committed);
-        if taken {
-            let edits = start.through(end);
-            self.segments.put(LogFile { start, edits, in_progress: false });
-            if self.settings.rules.whole_counts_alone {
-                self.open = self.open.filter(|open| open.start != start);
-                self.segments.forget_halves();
-            }
-        }
-        taken
     }
 
     /// All log files, for the syncer and the HTTP side.

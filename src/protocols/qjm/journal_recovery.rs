@@ -144,7 +144,11 @@ impl<E: Clone> Journal<E> {
 
         match on_disk {
             Some(current) if current.end == segment.end => {
-                return self.keep(accepted, out); // the length is compared, not the content
+                // The length is compared, not the content.
+                return match current.in_progress {
+                    true => self.keep(accepted, out),
+                    false => self.decide(accepted, None, out),
+                };
             }
             Some(current) => {
                 if let Err(refusal) = self.admit_replacement(&current, &segment) {
@@ -163,7 +167,7 @@ impl<E: Clone> Journal<E> {
     /// The copy that is here will do. Upstream does not ask whether its last sync has failed.
     fn keep(&mut self, accepted: Accepted, out: &mut impl Sink<Ask<E>>) {
         let (rules, SegmentState { start, end, .. }) = (&self.settings.rules, accepted.segment);
-        let is_owed = self.unsynced == Some(start) && (rules.needs_sync)(end, self.committed);
+        let is_owed = self.unsynced.contains(&start) && (rules.needs_sync)(end, self.committed);
         if rules.accept_syncs && is_owed {
             self.waiting = Some(Waiting::SyncingAgain(accepted));
             return out.ask(Ask::Sync(start));

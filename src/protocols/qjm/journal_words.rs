@@ -70,7 +70,7 @@ pub struct JournalRules {
     pub whole_counts_alone: bool,
     /// Whether a start syncs the edits that it finds: a kill may have left them in memory alone.
     pub syncs_at_start: bool,
-    /// Whether a sync that has failed is made up for before a recovery counts on this copy.
+    /// Whether a copy that may be unsynced is synced before a recovery counts on it.
     pub accept_syncs: bool,
     /// Whether what a segment has unsynced is synced before its name says that it is whole.
     pub finalize_syncs: bool,

@@ -16,7 +16,7 @@ use crate::systems::{KeySection, SelectorSpec, System, Who};
 /// HDFS high availability.
 pub const SYSTEM: System = System {
     name: "hdfs",
-    model_version: 22,
+    model_version: 23,
     roles: &[
         &namenode_roles::ROLES,
         &journal_roles::ROLES,

@@ -186,7 +186,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
     Ablation {
         of: "journalnode: purge at a checkpoint",
         dropped: "what was left open is kept",
-        file: "src/protocols/qjm/journal.rs",
+        file: "src/protocols/qjm/journal_files.rs",
         at: "} else if «file.in_progress\n                && self.current != Some(file.start)»",
         instead: "false",
         test: "a_purge_moves_aside_what_this_process_did_not_begin_last",

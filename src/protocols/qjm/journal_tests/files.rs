@@ -190,16 +190,22 @@ fn only_the_mended_journal_syncs_what_it_lagged_with_before_it_finalizes() {
     assert_eq!(asked_by(JournalRules::HONEST.mended()), ["sync 1", "finalize 1-2"]);
 }
 
+/// Edit 1 is on the disk, edit 2 in the file alone.
+fn behind_a_failed_sync(rules: JournalRules) -> Stage {
+    let (mut stage, mut out) = (Stage::writing(1, 1), Outbox::default());
+    stage.journal.settings.rules = rules;
+    let (info, segment, first, edits) = (stage.info(1), TxId(1), TxId(2), Arc::from([2]));
+    let batch = Call::Journal { info, segment, first, edits, bytes: 1 };
+    stage.journal.step(Input::Called(batch), &mut out);
+    stage.journal.step(Input::Stored { ok: false }, &mut out);
+    stage
+}
+
 /// The batch is in the file all the same, so a recovery sees no need to fetch it.
 #[test]
 fn only_the_mended_journal_makes_up_for_a_failed_sync_before_it_is_counted_on() {
     let asked_by = |rules: JournalRules, call: fn(&mut Stage) -> Reply<u64>| {
-        let (mut stage, mut out) = (Stage::writing(1, 1), Outbox::default());
-        stage.journal.settings.rules = rules;
-        let (info, segment, first, edits) = (stage.info(1), TxId(1), TxId(2), Arc::from([2]));
-        let batch = Call::Journal { info, segment, first, edits, bytes: 1 };
-        stage.journal.step(Input::Called(batch), &mut out);
-        stage.journal.step(Input::Stored { ok: false }, &mut out);
+        let mut stage = behind_a_failed_sync(rules);
         stage.new_epoch(2).unwrap();
         stage.asked();
         assert_eq!(call(&mut stage), YES);
@@ -209,4 +215,30 @@ fn only_the_mended_journal_makes_up_for_a_failed_sync_before_it_is_counted_on() 
     assert_eq!(asked_by(stock, |stage| stage.accept(2, 1, 2)), "scan 2, accept 1-2");
     assert_eq!(asked_by(mended, |stage| stage.accept(2, 1, 2)), "scan 2, sync 1, accept 1-2");
     assert_eq!(asked_by(mended, |stage| stage.finalize(2, 1, 2)), "sync 1, scan 2, finalize 1-2");
+}
+
+/// A kill leaves edits in the kernel's memory, and the sync of the next start may fail too.
+#[test]
+fn the_mended_journal_counts_on_no_file_that_it_found_until_that_is_synced() {
+    let asked_after = |synced: &[u64]| {
+        let segments = vec![file(1, 2, true), file(3, 1, true)];
+        let found = Stored { namespace: Some(NAMESPACE), segments, ..Stored::default() };
+        let mut stage = Stage::found(found);
+        stage.journal.settings.rules = JournalRules::HONEST.mended();
+        synced.iter().for_each(|start| stage.journal.found_is_synced(TxId(*start)));
+        stage.new_epoch(2).unwrap();
+        assert_eq!([stage.finalize(2, 1, 2), stage.accept(2, 3, 3)], [YES, YES]);
+        Vec::from_iter(stage.asked().into_iter().filter(|ask| ask.starts_with("sync")))
+    };
+    assert_eq!(asked_after(&[]), ["sync 1", "sync 3"]);
+    assert_eq!(asked_after(&[3]), ["sync 1"]);
+}
+
+#[test]
+fn a_later_segment_does_not_make_the_mended_journal_forget_an_unsynced_one() {
+    let mut stage = behind_a_failed_sync(JournalRules::HONEST.mended());
+    assert_eq!([stage.start(1, 3), stage.journal(1, 3, 3, 1)], [YES, YES]);
+    stage.asked();
+    assert_eq!(stage.finalize(1, 1, 2), YES);
+    assert_eq!(stage.asked(), ["sync 1", "scan 2", "finalize 1-2"]);
 }

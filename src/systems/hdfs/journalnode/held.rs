@@ -39,6 +39,8 @@ pub(super) struct Held {
     pub(super) storage: Storage,
     pub(super) syncer: Syncer,
     caller: Option<Caller>,
+    /// The segment that the start has found and syncs.
+    found: Option<TxId>,
 }
 
 impl Held {
@@ -52,12 +54,18 @@ impl Held {
         for ask in out.effects {
             assert!(storage.perform(ask, ctx).is_none(), "nobody called yet");
         }
-        if options.settings.rules.syncs_at_start
-            && let Some(latest) = journal.segments().latest()
-        {
+        let latest = journal.segments().latest().filter(|_| options.settings.rules.syncs_at_start);
+        if let Some(latest) = latest {
             ctx.sync(storage.files.log(&latest), storage.tag(FOUND));
         }
-        Held { monitor, journal, storage, syncer: Syncer::new(setup.peers.clone()), caller: None }
+        let (syncer, found) = (Syncer::new(setup.peers.clone()), latest.map(|file| file.start));
+        Held { monitor, journal, storage, syncer, caller: None, found }
+    }
+
+    /// The sync of the start has succeeded.
+    #[cold]
+    pub(super) fn on_found_synced(&mut self) {
+        self.journal.found_is_synced(self.found.take().expect("a start syncs once"));
     }
 
     /// A call has the monitor.

@@ -239,6 +239,7 @@ impl Node {
         match tag.kind {
             JOURNAL_DISK => held.on_disk(ok, &self.server, ctx),
             DOWNLOAD_DISK => held.downloaded(ok, &self.server, ctx),
+            FOUND if ok => held.on_found_synced(),
             WRITEBACK => held.storage.on_writeback(ctx),
             SYNC_DISK => self.on_sync_stored(id, ok, ctx),
             _ => {}
