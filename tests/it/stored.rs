@@ -156,3 +156,35 @@ fn no_failover_is_drawn_for_a_single_namenode() {
     let (text, told, _) = outcome(&["fuzz", &file, "--runs", "128", "--keep-going", "--out", &out]);
     assert!(text.contains("kill") && !text.contains("admin"), "{text}{told}");
 }
+
+#[test]
+fn a_search_that_keeps_going_keeps_more_than_one_way_to_break_a_property() {
+    let folder = Folder::new();
+    let design =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/cases/zookeeper/epoch-before-log.toml");
+    let out = folder.path("out").to_string_lossy().into_owned();
+    let search = ["fuzz", design, "--runs", "32", "--out", &out, "--keep-going"];
+    assert!(outcome(&search[..6]).2 == 1 && !folder.path("out/unshrunk").exists());
+    let (_, told, _) = outcome(&search);
+    let (text, _, status) = outcome(&["replay", &format!("{out}/unshrunk")]);
+    let broken = text.matches("log/committed-survives breaks").count();
+    assert!(status == 1 && 1 < broken, "{text}");
+    assert!(told.contains(&format!("as they were drawn, {broken} kept")), "{told}");
+}
+
+/// Under this root the search loses the one copy that an operator has left of a file.
+#[test]
+fn a_finding_that_needs_no_plant_says_so_wherever_it_is_told() {
+    let folder = Folder::new();
+    let design = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/fuzz/hdfs-data-rare-beats.toml");
+    let [out, junit, sarif] =
+        ["out", "junit", "sarif"].map(|name| folder.path(name).to_string_lossy().into_owned());
+    let search = ["fuzz", design, "--plant", "HDFS-1972", "--seed", "6", "--runs", "256"];
+    let (text, ..) =
+        outcome(&[&search[..], &["--out", &out, "--junit", &junit, "--sarif", &sarif]].concat());
+    let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
+    let finding = folder.read(&file.expect("its name").path().to_string_lossy());
+    for told in [text, finding, folder.read("junit"), folder.read("sarif")] {
+        assert!(told.contains("It need not be the plant"), "{told}");
+    }
+}

@@ -43,6 +43,8 @@ const AT_A_STEP: u64 = 3;
 const CAST_BY: SimDuration = SimDuration::from_secs(60);
 /// Of the runs that it gives up, a search keeps the first so many.
 const CIRCLING_MAX: usize = 256;
+/// Likewise of those that break a property.
+const BREAKING_MAX: usize = 32;
 
 /// What is searched, and how.
 pub struct Search<'a> {
@@ -126,6 +128,9 @@ pub struct Searched {
     pub features: usize,
     /// The first finding of each property.
     pub found: Vec<Found>,
+    /// The first violating runs in each leg that was run here, counted within their legs. Two that
+    /// break one property may have two causes.
+    pub breaking: Vec<Found>,
     /// Violating runs by property.
     pub violating: BTreeMap<&'static str, u64>,
     /// How often each kind struck in each phase.
@@ -356,15 +361,13 @@ impl Search<'_> {
             *searched.violating.entry(property).or_default() += 1;
         }
         if let Some(violation) = judged.violations.first() {
+            let (run, events) = (searched.runs, searched.events);
+            let found = Found { run, events, seed, plan, violation: violation.clone() };
+            if searched.breaking.len() < BREAKING_MAX {
+                searched.breaking.push(found.clone());
+            }
             if !searched.has_found(violation.property) {
-                let violation = violation.clone();
-                searched.found.push(Found {
-                    run: searched.runs,
-                    events: searched.events,
-                    seed,
-                    plan,
-                    violation,
-                });
+                searched.found.push(found);
             }
             return; // nobody goes on from there
         }

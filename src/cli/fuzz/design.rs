@@ -251,6 +251,7 @@ impl Design {
                 let leg = self.leg(nth, how, pool)?;
                 searched.add(&Leg::of(&leg), leg.found);
                 searched.circling.extend(leg.circling);
+                searched.breaking.extend(leg.breaking);
             }
             let is_stopped = pool.stop.load(Ordering::Relaxed);
             if !is_stopped && told.is_some_and(|leg| leg.has_news(&searched)) {

@@ -26,7 +26,7 @@ use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, lines};
 use crate::campaign::fuzz::about::About;
 use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Circling, Depth, Found, Searched, VERSION};
+use crate::campaign::fuzz::{Depth, Found, Searched, VERSION};
 use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
@@ -45,7 +45,7 @@ use crate::systems::Registry;
 /// judges again: keep it beside your tests, as many folders deep as it was written. Runs are
 /// watched for 25 minutes at least, so that what never comes back is seen. The plan of a run that
 /// panics is written likewise, as it is; and under given-up/ those of runs that were ended for too
-/// many events, the first sixteen of each leg: `hadr replay` follows them to their ends.
+/// many events, the first 256 of each leg: `hadr replay` follows them to their ends.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]
@@ -100,7 +100,8 @@ pub(super) struct FuzzArgs {
     #[arg(long, value_enum, value_name = "DEPTH", help_heading = "Search")]
     sweep: Option<Sweep>,
 
-    /// Go on after a finding, until every run is made
+    /// Go on after a finding, until every run is made. One plan for each property is made small;
+    /// without a plant the first 32 violating runs of each leg are kept too, under unshrunk/
     #[arg(long, help_heading = "Search")]
     keep_going: bool,
 
@@ -220,8 +221,8 @@ impl FuzzArgs {
         for nth in part.numbers(self.manner().legs()) {
             let leg = design.leg(nth, self.manner(), pool)?;
             let (counts, known) = (Leg::of(&leg), searched.found.len());
+            self.keep_as_drawn(&design, &leg)?;
             searched.add(&counts, leg.found);
-            self.keep_circling(&design, &leg.circling)?;
             for found in &searched.found[known..] {
                 let Stored { path, claim, .. } = self.store(&design, found)?;
                 complain(&format!("{}: {claim}\n  {}", found.violation.property, replay_of(&path)));
@@ -247,9 +248,11 @@ impl FuzzArgs {
         stored.inspect_err(|_| complain(&format!("found, and not kept: {property}: {claim}")))
     }
 
-    fn keep_circling(&self, design: &Design, all: &[Circling]) -> Outcome {
-        if let Some(kept) = design.store_circling(all)?.filter(|_| !self.output.style.quiet) {
-            complain(&kept);
+    fn keep_as_drawn(&self, design: &Design, searched: &Searched) -> Outcome {
+        let breaking = if self.keep_going { &searched.breaking[..] } else { &[] };
+        let kept = [design.store_circling(&searched.circling)?, design.store_breaking(breaking)?];
+        for kept in kept.iter().flatten().filter(|_| !self.output.style.quiet) {
+            complain(kept);
         }
         Ok(())
     }
@@ -341,7 +344,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             args.output.print(&report::pretty(&json));
         }
     }
-    args.keep_circling(&design, &searched.circling)?;
+    args.keep_as_drawn(&design, &searched)?;
     if 0 < searched.given_up && !args.parts.merged.is_empty() && !args.output.style.quiet {
         complain("runs that were given up lie in given-up/ where each shard was written");
     }

@@ -4,6 +4,7 @@
 //! Never here: what is simpler (`campaign::shrink`).
 //! Modelled on: Hypothesis' database; TigerBeetle's seeds, which carry their commit.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::super::ci::RUNS_TO_ITS_END;
@@ -19,6 +20,7 @@ use crate::campaign::pool::Pool;
 use crate::campaign::shrink::{Case, Shrunk};
 use crate::engine::digest::hash;
 use crate::engine::time::SimTime;
+use crate::faults::Fault;
 use crate::report::fuzz_text::doubted;
 use crate::report::run_json::hex;
 use crate::runner::{Record, Watch};
@@ -28,6 +30,8 @@ use crate::scenario::written;
 
 /// The folder among the findings for runs that were given up.
 const GIVEN_UP: &str = "given-up";
+/// Likewise for violating runs as they were drawn.
+const UNSHRUNK: &str = "unshrunk";
 
 const SMALLER: &str = "\nIt has fewer daemons than its design: to judge a mend by their number or \
                        place, remove `topology` here.";
@@ -137,20 +141,36 @@ impl Design {
         Failure::of_run(panicked, reproduce)
     }
 
-    /// Writes the plans of runs that were given up, as they are, and says where. Not so under a
-    /// plant: such a file would have to expect a violation, and none is known.
+    /// Writes the plans of runs that were given up, as they are, and says where.
     pub(super) fn store_circling(&self, all: &[Circling]) -> Result<Option<String>, Failure> {
-        if all.is_empty() || !self.plants.is_empty() {
-            return Ok(None);
-        }
-        let design = Design { folder: self.folder.join(GIVEN_UP), ..self.clone() };
-        for Circling { seed, plan } in all {
+        let claim = "a search gave it up for too many events";
+        let all = all.iter().map(|run| (&run.plan, self.finding(RUNS_TO_ITS_END, run.seed), claim));
+        self.store_as_drawn(GIVEN_UP, "runs that were given up", all)
+    }
+
+    /// Likewise those of violating runs.
+    pub(super) fn store_breaking(&self, all: &[Found]) -> Result<Option<String>, Failure> {
+        let all = all.iter().map(|Found { seed, plan, violation, .. }| {
+            (plan, self.finding(violation.property, *seed), violation.claim.as_str())
+        });
+        self.store_as_drawn(UNSHRUNK, "violating runs as they were drawn", all)
+    }
+
+    /// Not under a plant: such a file expects a violation, and nobody has run it to see one.
+    fn store_as_drawn<'a>(
+        &self,
+        folder: &str,
+        what: &str,
+        runs: impl Iterator<Item = (&'a Vec<Fault>, Finding, &'a str)>,
+    ) -> Result<Option<String>, Failure> {
+        let design = Design { folder: self.folder.join(folder), ..self.clone() };
+        let mut files = BTreeSet::new(); // a search may make one run twice
+        for (plan, finding, claim) in runs.filter(|_| self.plants.is_empty()) {
             let case = Case { sets: Vec::new(), plan: plan.clone() };
-            let told = ["a search gave it up for too many events", "a run"];
-            design.write(&case, &self.finding(RUNS_TO_ITS_END, *seed), told)?;
+            files.insert(design.write(&case, &finding, [claim, "a run"])?);
         }
-        let replay = replay_of(&design.folder);
-        Ok(Some(format!("runs that were given up, {} kept, are judged by: {replay}", all.len())))
+        let (kept, replay) = (files.len(), replay_of(&design.folder));
+        Ok((0 < kept).then(|| format!("{what}, {kept} kept, are judged by: {replay}")))
     }
 
     /// What makes a run end where the search has ended it.
