@@ -10,7 +10,6 @@
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 use hadr::campaign::finding::Workbench;
@@ -36,8 +35,7 @@ fn shrinks(name: &str, plant: &str, registry: &Arc<Registry>) {
     let plants = format!("'{plant}'");
     let planted = |seed| warm(&plants, &[], seed).expect("a committed scenario");
     let palette = planted(0).scenario().palette(&Vocabulary::of(registry));
-    let stop = AtomicBool::new(false);
-    let pool = Pool { jobs: NonZeroUsize::new(1), progress: &|_| {}, stop: &stop };
+    let pool = Pool::of(NonZeroUsize::new(1));
     let (palette, runs, guided, first) = (&palette, RUNS, true, true);
     let search = |root| Search {
         warm: &planted,
@@ -85,8 +83,7 @@ fn main() {
             guided,
             first,
         };
-        let stop = AtomicBool::new(false);
-        let pool = Pool { jobs: NonZeroUsize::new(1), progress: &|_| {}, stop: &stop };
+        let pool = Pool::of(NonZeroUsize::new(1));
         let start = Instant::now();
         let searched = search.run(&pool).expect("no run panics");
         let wall = start.elapsed().as_nanos() as f64 / 1e9;

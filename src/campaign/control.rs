@@ -49,14 +49,12 @@ pub fn coincidence(
 
 #[cfg(test)]
 mod tests {
-    use std::sync::atomic::AtomicBool;
 
     use super::*;
 
     #[test]
     fn a_plant_that_only_moves_the_bad_seeds_has_found_nothing() {
-        let stop = AtomicBool::new(false);
-        let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };
+        let pool = Pool::of(None);
         let seen = |honest: fn(u64) -> bool, planted: fn(u64) -> bool| {
             let both = coincidence(0, [&honest, &planted], &pool).unwrap();
             both.map(|both| (both.honest.seen, both.planted.seen))

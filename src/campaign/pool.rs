@@ -48,6 +48,22 @@ impl Panicked {
 }
 
 impl Pool<'_> {
+    /// Of so many threads, which nobody watches or stops.
+    pub fn of(jobs: Option<NonZeroUsize>) -> Pool<'static> {
+        static NEVER: AtomicBool = AtomicBool::new(false);
+        Pool { jobs, progress: &|_| {}, stop: &NEVER }
+    }
+
+    /// For what each of so many tasks runs itself: its share of the threads, at least one.
+    pub fn shared_by(&self, tasks: usize) -> Pool<'static> {
+        Pool::of(NonZeroUsize::new((self.threads() / tasks.max(1)).max(1)))
+    }
+
+    fn threads(&self) -> usize {
+        let threads = self.jobs.or_else(|| available_parallelism().ok());
+        threads.map_or(1, NonZeroUsize::get).min(THREADS_MAX)
+    }
+
     /// Runs `0..count`, or what was begun before a stop.
     ///
     /// # Errors
@@ -93,10 +109,8 @@ impl Pool<'_> {
             (index, outcome)
         };
         let work = || iter::from_fn(begin).map(one).collect::<Vec<_>>();
-        let threads = self.jobs.or_else(|| available_parallelism().ok());
         let mut all = thread::scope(|scope| {
-            let threads = (0..threads.map_or(1, NonZeroUsize::get).min(count).min(THREADS_MAX))
-                .map(|_| scope.spawn(work));
+            let threads = (0..self.threads().min(count)).map(|_| scope.spawn(work));
             let threads: Vec<_> = threads.collect();
             let told = threads.into_iter().map(|thread| thread.join());
             told.flat_map(|told| told.expect("panics are caught")).collect::<Vec<_>>()

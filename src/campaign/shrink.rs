@@ -131,7 +131,6 @@ mod tests {
     use crate::engine::time::SimDuration;
     use crate::faults::{End, Group, Kind, Pick, Target, When};
     use std::num::NonZeroUsize;
-    use std::sync::atomic::AtomicBool;
 
     fn fault(name: &str, kind: Kind, at_ms: u64) -> Fault {
         Fault {
@@ -167,9 +166,8 @@ mod tests {
             true => Vec::new(),
             false => vec!["journals=3".to_string()],
         };
-        let stop = AtomicBool::new(false);
         let shrunk = [1, 3].map(|jobs| {
-            let pool = Pool { jobs: NonZeroUsize::new(jobs), progress: &|_| {}, stop: &stop };
+            let pool = Pool::of(NonZeroUsize::new(jobs));
             let trials = Trials {
                 breaks: &|case| {
                     breaks(case)

@@ -5,7 +5,6 @@
 //! Modelled on: DESIGN 6; clippy's command line.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use clap::{Args, ValueEnum};
 
@@ -190,7 +189,7 @@ impl Subject {
             let session = Session::open(Arc::new(scenario), registry.clone(), 0, watch)?;
             Ok(session.finish())
         };
-        let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
+        let pool = Pool::of(None);
         let proofs = pool.run(checked.findings.len(), |index| checked.prove(index, &run));
         let proofs = proofs.map_err(|panicked| self.bug(&checked.findings[panicked.index]))?;
         for (finding, proof) in checked.findings.iter_mut().zip(proofs) {

@@ -7,7 +7,6 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use serde_json::Value;
 
@@ -85,7 +84,7 @@ fn stories(
     runs.sort_unstable(); // those of one seed share their warm-ups
     let watch = Watch { story: true, ..Watch::default() };
     let warm_ups = WarmUps::new(&grid.scenarios, Arc::new(registry), watch);
-    let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(args.jobs);
     let again = pool.run(runs.len(), |index| {
         let (seed, cell) = runs[index];
         let mut known = comparison.records[cell].iter().filter(|run| !run.timeline.is_empty());

@@ -6,15 +6,16 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, OnceLock};
 
 use super::ci::{CiArgs, RUNS_TO_ITS_END, aborted};
 use super::common::{SetArgs, complain, print, read_scenario, replay_of};
 use super::files::{Disk, read_json};
 use super::fuzz::Moved;
 use super::which::WhichRun;
-use super::{Failure, Outcome, compare, fuzz};
+use super::{Failure, Outcome, caught, compare, fuzz};
 use crate::campaign::expect::disappointments;
+use crate::campaign::pool::Pool;
 use crate::faults::{Fault, Kind, Trigger};
 use crate::oracle::{Gap, PROPERTIES};
 use crate::report::run_json::hex;
@@ -50,7 +51,12 @@ fn may_expect(file: &Path) -> Result<bool, Failure> {
 
 /// Judges findings, and all of folders; the status says whether each is as its file expects. So
 /// many `runs` are tried about each that no longer shows.
-pub(super) fn judge(paths: &[String], runs: u64, ci: &CiArgs, registry: &Registry) -> Outcome {
+pub(super) fn judge(
+    paths: &[String],
+    (runs, pool): (u64, &Pool<'_>),
+    ci: &CiArgs,
+    registry: &Registry,
+) -> Outcome {
     let mut files = Vec::new();
     for path in paths.iter().map(PathBuf::from) {
         files.extend(if path.is_dir() { findings(&path)? } else { vec![path] });
@@ -72,24 +78,9 @@ pub(super) fn judge(paths: &[String], runs: u64, ci: &CiArgs, registry: &Registr
     for (file, _) in others.iter().filter(|(_, one)| !one.is_architecture()) {
         complain(&format!("{}: it has faults and expects nothing: not judged", file.display()));
     }
-    let (mut all, mut failure) = (Vec::new(), None);
-    for (file, scenario) in &read {
-        let file = &*file.to_string_lossy();
-        let told = match &scenario.finding {
-            Some(finding) => one(file, (finding, scenario), runs, registry),
-            None => case(file, scenario, registry),
-        };
-        let told = told.unwrap_or_else(|why| {
-            let told = aborted(&why, file, replay_of(Path::new(file)));
-            failure.get_or_insert(why);
-            told
-        });
-        let word = if told.property.is_none() { "ok  " } else { "FAIL" };
-        print(&format!("{word} {}: {}", told.file, told.claim));
-        all.push(told);
-    }
+    let (all, outcome) = each(&read, (runs, pool), registry);
     ci.tell(&all)?;
-    failure.map_or(Ok(()), Err)?;
+    outcome?;
     let unexpected: Vec<&str> = all.iter().filter_map(|told| told.property.as_deref()).collect();
     if unexpected.is_empty() {
         return Ok(());
@@ -97,6 +88,43 @@ pub(super) fn judge(paths: &[String], runs: u64, ci: &CiArgs, registry: &Registr
     complain(&format!("{} of {} are not as their files expect", unexpected.len(), read.len()));
     let only_doubts = unexpected.iter().all(|property| *property == Told::INCONCLUSIVE);
     Err(Failure::Status(if only_doubts { 3 } else { 1 }))
+}
+
+/// Judges several files at a time, and prints each once those before it are printed. With what was
+/// told comes the failure of the first whose run did not come to its end.
+fn each(
+    files: &[(&PathBuf, Arc<Scenario>)],
+    (runs, pool): (u64, &Pool<'_>),
+    registry: &Registry,
+) -> (Vec<Told>, Outcome) {
+    let all = vec![OnceLock::<Told>::new(); files.len()];
+    let printed = Mutex::new(0);
+    let progress = |_| {
+        let mut printed = printed.lock().expect("printing does not panic");
+        for told in all[*printed..].iter().map_while(OnceLock::get) {
+            let word = if told.property.is_none() { "ok  " } else { "FAIL" };
+            print(&format!("{word} {}: {}", told.file, told.claim));
+            *printed += 1;
+        }
+    };
+    let share = pool.shared_by(files.len());
+    let judge = |nth: usize| {
+        let (path, scenario) = &files[nth];
+        let file = &*path.to_string_lossy();
+        let told = caught(replay_of(path), || match &scenario.finding {
+            Some(finding) => one(file, (finding, scenario), (runs, &share), registry),
+            None => case(file, scenario, &share, registry),
+        });
+        let (told, outcome) = match told {
+            Ok(told) => (told, Ok(())),
+            Err(why) => (aborted(&why, file, replay_of(path)), Err(why)),
+        };
+        all[nth].get_or_init(|| told);
+        outcome
+    };
+    let outcomes = Pool { progress: &progress, ..*pool }.run(files.len(), judge);
+    let outcome = outcomes.expect("each catches its panics").into_iter().collect();
+    (all.into_iter().filter_map(OnceLock::into_inner).collect(), outcome)
 }
 
 fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
@@ -148,14 +176,22 @@ fn read(file: &str, words: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
 }
 
 /// Whether a scenario does under each of its seeds what its `[expect]` says.
-fn case(file: &str, scenario: &Scenario, registry: &Registry) -> Result<Told, Failure> {
+fn case(
+    file: &str,
+    scenario: &Scenario,
+    pool: &Pool<'_>,
+    registry: &Registry,
+) -> Result<Told, Failure> {
     let is_one_of_many = scenario.expect.verdict == Some(ExpectedVerdict::Passed);
-    let run = |seed: u32| {
-        let (scenario, seed) = (file.to_string(), Some(seed.into()));
+    let run = |seed: usize| {
+        let (scenario, seed) = (file.to_string(), Some(seed as u64));
         let which = WhichRun { scenario, seed, is_one_of_many, ..WhichRun::default() };
         Ok(which.simulate(registry.clone(), Watch::default())?.record)
     };
-    let records: Vec<Record> = (0..scenario.expect.seeds).map(run).collect::<Result<_, _>>()?;
+    let records = pool.run_until(scenario.expect.seeds as usize, run, Result::is_err);
+    let records =
+        records.map_err(|panicked| Failure::of_run(&panicked, replay_of(Path::new(file))))?;
+    let records: Vec<Record> = records.into_iter().collect::<Result<_, _>>()?;
     let wrong = disappointments(scenario, &records);
     let claim = match &wrong[..] {
         [] => format!("as expected under {} seeds", records.len()),
@@ -177,7 +213,7 @@ fn case(file: &str, scenario: &Scenario, registry: &Registry) -> Result<Told, Fa
 fn one(
     file: &str,
     (finding, scenario): (&Finding, &Scenario),
-    runs: u64,
+    (runs, pool): (u64, &Pool<'_>),
     registry: &Registry,
 ) -> Result<Told, Failure> {
     let scenario_file = file.to_string();
@@ -213,7 +249,7 @@ fn one(
         changes += "; the bounds of [expect] are not judged in a finding";
     }
     if unexpected.is_none() && is_to_hold && was_seen && is_another && 0 < runs {
-        match fuzz::at_other_moments(file, finding, runs, registry)? {
+        match fuzz::at_other_moments(file, finding, runs, registry, pool)? {
             Moved::Held(held) => {
                 outcome += &format!(", also with its faults at {held} of {runs} other moments");
                 unexpected = (held == 0).then_some(Told::INCONCLUSIVE);

@@ -4,6 +4,7 @@
 //! Never here: a second way to run anything: the stored command line is parsed again.
 //! Modelled on: DESIGN 3.7; madsim's determinism check.
 
+use std::num::NonZeroUsize;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -16,6 +17,7 @@ use super::files::{Disk, read_json};
 use super::run::history_lines;
 use super::which::WhichRun;
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
+use crate::campaign::pool::Pool;
 use crate::report::run_json::hex;
 use crate::runner::{Session, Watch, Watched};
 use crate::scenario::{FileReader, Vocabulary};
@@ -37,6 +39,10 @@ pub(super) struct ReplayArgs {
     /// Runs with the faults of a finding that no longer shows, at other moments; 0: its own decides
     #[arg(long, value_name = "N", default_value_t = 256)]
     runs: u64,
+
+    /// Threads; all cores if nothing is said
+    #[arg(long, value_name = "N")]
+    jobs: Option<NonZeroUsize>,
 
     #[command(flatten)]
     ci: CiArgs,
@@ -79,7 +85,7 @@ pub(super) fn run(args: &ReplayArgs, registry: Registry) -> Outcome {
             return repeat(file, args, registry);
         }
     }
-    corpus::judge(&args.files, args.runs, &args.ci, &registry)
+    corpus::judge(&args.files, (args.runs, &Pool::of(args.jobs)), &args.ci, &registry)
 }
 
 /// A stored run or campaign.
@@ -97,7 +103,10 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
         (Some("hadr.run/1"), Command::Run(again)) => {
             one(file, &stored_as(&stored, again.which), registry)
         }
-        (Some("hadr.manifest/1"), Command::Compare(again)) => many(&stored, again, registry),
+        (Some("hadr.manifest/1"), Command::Compare(mut again)) => {
+            again.jobs = args.jobs;
+            many(&stored, again, registry)
+        }
         (schema, _) => {
             let found = schema.unwrap_or("none");
             let expected = "expected schema hadr.run/1 or hadr.manifest/1";

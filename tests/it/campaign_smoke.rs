@@ -5,7 +5,6 @@
 //! Modelled on: STYLE, "campaign smoke".
 
 use std::num::NonZeroUsize;
-use std::sync::atomic::AtomicBool;
 
 use hadr::campaign::pool::Pool;
 use hadr::engine::digest::hash;
@@ -38,8 +37,7 @@ fn campaign(jobs: usize, watch: Watch) -> Vec<Record> {
         .iter()
         .map(|sets| Case::load("nn-process-kill", sets).expect("a shape of the case"))
         .collect();
-    let pool =
-        Pool { jobs: NonZeroUsize::new(jobs), progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(NonZeroUsize::new(jobs));
     let records = pool.run(shapes.len() * usize::try_from(SEEDS).expect("few"), |index| {
         let seed = (index / SHAPES.len()) as u64;
         let session: Session = shapes[index % SHAPES.len()].open(seed, watch);

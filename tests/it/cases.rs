@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use hadr::campaign::expect::disappointments;
@@ -70,7 +69,7 @@ fn check_all(paths: Vec<PathBuf>, events_max: u64) {
         }
     }
     assert!(!cases.is_empty(), "no scenario");
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(None);
     let case = |nth: usize| Case { scenario: cases[nth].1.clone(), registry: registry.clone() };
     let first = pool.run(cases.len(), |nth| first_run(&cases[nth].0, &case(nth)));
     let mut records =

@@ -8,7 +8,6 @@ mod cases;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use expect_test::expect_file;
 
@@ -86,7 +85,7 @@ fn prove(families: &[&str]) {
     let words = Vocabulary::of(&registry);
     let family = |id: &str| id.split('/').next().unwrap_or_default().to_string();
     let cases: Vec<_> = CASES.iter().filter(|(id, _)| families.contains(&&*family(id))).collect();
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(None);
     let wrong = pool.run(cases.len(), |at| proved(cases[at].0, &cases[at].1, &registry, &words));
     let wrong: Vec<String> = wrong.expect("no run panics").into_iter().flatten().collect();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
@@ -370,7 +369,7 @@ fn no_proof_fails_beside_the_lines_of_another_rule() {
         })
     });
     let pairs = Vec::from_iter(pairs);
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(None);
     let wrong = pool.run(pairs.len(), |at| {
         let (id, lines) = pairs[at];
         let why = proved(id, &Lines(lines), &registry, &words)?;

@@ -4,8 +4,6 @@
 //! Never here: bounds of cases.
 //! Modelled on: myth and measurement.
 
-use std::sync::atomic::AtomicBool;
-
 use expect_test::expect_file;
 use hadr::campaign::pool::Pool;
 use hadr::engine::time::SimDuration;
@@ -42,7 +40,7 @@ fn spread(mut spans: Vec<SimDuration>) -> [SimDuration; 3] {
 
 fn records(case: &str, sets: &[&str]) -> Vec<Record> {
     let case = Case::load(case, sets).expect("a committed scenario");
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(None);
     pool.run(RUNS, |seed| case.run(seed as u64)).expect("no panic")
 }
 

@@ -7,7 +7,6 @@
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use hadr::campaign::pool::Pool;
 use hadr::engine::time::{SimDuration, SimTime};
@@ -131,9 +130,8 @@ fn in_however_small_steps_it_is_advanced_the_run_is_the_same() {
 #[test]
 fn threads_divide_the_runs_and_never_a_run() {
     let case = case("nn-process-kill");
-    let stop = AtomicBool::new(false);
     let campaign = |jobs: usize| {
-        let pool = Pool { jobs: NonZeroUsize::new(jobs), progress: &|_| {}, stop: &stop };
+        let pool = Pool::of(NonZeroUsize::new(jobs));
         pool.run(8, |seed| case.run(seed as u64)).expect("no run panics")
     };
     assert_eq!(campaign(4), campaign(1));

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::sync::atomic::AtomicBool;
 
 use hadr::campaign::compare::{Cell, Plan, compare};
 use hadr::campaign::drill::load_drill;
@@ -103,7 +102,7 @@ fn agree_in(runs: u64, stems: &[&str]) {
         every: None,
     };
     let plan = Plan { cells: cases.iter().map(cell).collect(), root: 0, runs };
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(None);
     let simulated =
         compare(plan, Part::WHOLE, &pool, |cell, seed| cases[cell].run(seed)).expect("no panic");
     let pairs: Vec<_> = drills.zip(cases.iter().map(|case| &*case.scenario)).collect();

@@ -54,8 +54,7 @@ impl Design {
 
     /// With a historic bug, until something is found.
     fn search_planted(&self, plant: &str, jobs: usize, runs: u64) -> Searched {
-        let stop = AtomicBool::new(false);
-        let pool = Pool { jobs: NonZeroUsize::new(jobs), progress: &|_| {}, stop: &stop };
+        let pool = Pool::of(NonZeroUsize::new(jobs));
         self.search_in(&pool, plant, runs)
     }
 
@@ -238,8 +237,7 @@ fn shrinking_under_a_plant_keeps_the_honest_design_whole() {
     };
     let planted = |sets: &[String]| warm("'HDFS-3891'", sets);
     let bench = Workbench::new(&planted);
-    let stop = AtomicBool::new(false);
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };
+    let pool = Pool::of(None);
     let shrunk = |honest| bench.shrink(plan.clone(), violation.property, honest, &pool);
     let honest = |sets: &[String]| warm("", sets);
     let (honest, as_bad) = (Workbench::new(&honest), Workbench::new(&planted));

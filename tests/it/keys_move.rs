@@ -11,7 +11,6 @@ mod still;
 mod zero;
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use hadr::campaign::pool::Pool;
 use hadr::engine::config::Key;
@@ -530,8 +529,7 @@ fn values(key: &dyn Key) -> Vec<String> {
 #[ignore = "long: `.ci/long` runs it"]
 fn every_key_moves_some_history_or_is_listed_as_still() {
     let registry = Arc::new(Registry::builtin());
-    let stop = AtomicBool::new(false);
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };
+    let pool = Pool::of(None);
     let all = Vec::from_iter(cases::all());
     let stock = pool.run(all.len(), |index| all[index].history(None, &registry));
     let stock = stock.expect("no run panics");

@@ -4,7 +4,7 @@
 //! Never here: what the engine does for it (`engine::rest`), what runs should do (`cases`).
 //! Modelled on: DESIGN 3.3, "Beats".
 
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use hadr::campaign::pool::Pool;
 use hadr::engine::time::{SimDuration, SimTime};
@@ -37,7 +37,7 @@ fn compare(case: &Case, name: &str, resting: Record) -> Option<String> {
 }
 
 fn none_differs(count: usize, compare: impl Fn(usize) -> Option<String> + Sync) {
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(None);
     let differ: Vec<String> =
         pool.run(count, compare).expect("no run panics").into_iter().flatten().collect();
     assert!(differ.is_empty(), "{differ:#?}");

@@ -7,7 +7,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use hadr::campaign::pool::Pool;
 use hadr::engine::id::ProcessId;
@@ -43,7 +42,7 @@ fn site_loss(case: &str, sets: &[&str]) -> (Arc<Scenario>, Arc<Registry>) {
 fn a_periodic_copy_loses_half_its_interval_and_its_duration() {
     const RUNS: u32 = 60;
     let (scenario, registry) = site_loss("sites/golden-g16-periodic-copy", &[]);
-    let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
+    let pool = Pool::of(None);
     let ages = pool.run(RUNS as usize, |seed| {
         let session =
             Session::open(scenario.clone(), registry.clone(), seed as u64, Watch::default());

@@ -77,6 +77,25 @@ fn each_of_several_files_is_judged() {
     assert_eq!(statuses, [0, 1, 2]);
 }
 
+/// The first file takes longest; of eight threads it gets two for its seeds.
+#[test]
+fn a_folder_is_told_in_the_same_bytes_on_any_number_of_threads() {
+    let folder = Folder::new();
+    for (name, seeds, verdict) in [("a", 12, "violated"), ("b", 1, "passed"), ("c", 1, "violated")]
+    {
+        let text = format!("{ENSEMBLE}{WRITER}[expect]\nseeds = {seeds}\nverdict = '{verdict}'");
+        folder.file(&format!("{name}.toml"), &text);
+    }
+    let [all, junit] = ["", "junit.xml"].map(|name| folder.path(name).display().to_string());
+    let [one, many] = ["1", "8"].map(|jobs| {
+        let told = outcome(&["replay", &all, "--jobs", jobs, "--junit", &junit]);
+        (told, std::fs::read(&junit).expect("it was written"))
+    });
+    assert_eq!(one, many);
+    let ((text, ..), _) = one;
+    assert_eq!(Vec::from_iter(text.lines().map(|line| &line[..4])), ["FAIL", "ok  ", "FAIL"]);
+}
+
 #[test]
 fn a_finding_is_not_mended_by_taking_its_clients_away() {
     let folder = Folder::new();
@@ -157,19 +176,32 @@ fn no_failover_is_drawn_for_a_single_namenode() {
     assert!(text.contains("kill") && !text.contains("admin"), "{text}{told}");
 }
 
+/// A design whose own plan loses a write, and so do many that a search makes of that.
+const LOSES_A_WRITE: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/cases/zookeeper/epoch-before-log.toml");
+
 #[test]
-fn a_search_that_keeps_going_keeps_more_than_one_way_to_break_a_property() {
+fn a_search_that_keeps_going_keeps_32_ways_to_break_a_property() {
     let folder = Folder::new();
-    let design =
-        concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/cases/zookeeper/epoch-before-log.toml");
     let out = folder.path("out").to_string_lossy().into_owned();
-    let search = ["fuzz", design, "--runs", "32", "--out", &out, "--keep-going"];
+    let search = ["fuzz", LOSES_A_WRITE, "--runs", "160", "--out", &out, "--keep-going"];
     assert!(outcome(&search[..6]).2 == 1 && !folder.path("out/unshrunk").exists());
     let (_, told, _) = outcome(&search);
+    assert!(told.contains("as they were drawn, 32 kept"), "{told}");
     let (text, _, status) = outcome(&["replay", &format!("{out}/unshrunk")]);
-    let broken = text.matches("log/committed-survives breaks").count();
-    assert!(status == 1 && 1 < broken, "{text}");
-    assert!(told.contains(&format!("as they were drawn, {broken} kept")), "{told}");
+    assert_eq!((status, text.matches(" breaks; same run").count()), (1, 32), "{text}");
+}
+
+/// More snapshots mend nothing, but take the faults of some plans off their moments.
+#[test]
+fn a_plan_that_was_kept_as_drawn_is_not_mended_by_luck() {
+    let folder = Folder::new();
+    let design = format!("include = '{LOSES_A_WRITE}'");
+    let (file, out) = (folder.file("a.toml", &design), folder.path("out").display().to_string());
+    outcome(&["fuzz", &file, "--runs", "32", "--out", &out, "--keep-going"]);
+    folder.file("a.toml", &format!("{design}\nconfig.zookeeper.snapCount = 4"));
+    let (text, ..) = outcome(&["replay", &format!("{out}/unshrunk")]);
+    assert!(text.contains("is not mended") && !text.contains("ok   "), "{text}");
 }
 
 /// Under this root the search loses the one copy that an operator has left of a file.

@@ -41,7 +41,7 @@ const FUTURES: u64 = 16;
 const AT_A_STEP: u64 = 3;
 /// Who plays a part by then plays it in this design, however short the warm-up.
 const CAST_BY: SimDuration = SimDuration::from_secs(60);
-/// Of the runs that it gives up, a search keeps the first so many.
+/// Of the runs that it gives up, a search keeps the first so many; one that it makes twice, once.
 const CIRCLING_MAX: usize = 256;
 /// Likewise of those that break a property.
 const BREAKING_MAX: usize = 32;
@@ -363,7 +363,8 @@ impl Search<'_> {
         if let Some(violation) = judged.violations.first() {
             let (run, events) = (searched.runs, searched.events);
             let found = Found { run, events, seed, plan, violation: violation.clone() };
-            if searched.breaking.len() < BREAKING_MAX {
+            let is_same = |kept: &Found| kept.seed == seed && kept.plan == found.plan;
+            if searched.breaking.len() < BREAKING_MAX && !searched.breaking.iter().any(is_same) {
                 searched.breaking.push(found.clone());
             }
             if !searched.has_found(violation.property) {
@@ -372,8 +373,9 @@ impl Search<'_> {
             return; // nobody goes on from there
         }
         if judged.given_up {
-            if searched.circling.len() < CIRCLING_MAX {
-                searched.circling.push(Circling { seed, plan });
+            let run = Circling { seed, plan };
+            if searched.circling.len() < CIRCLING_MAX && !searched.circling.contains(&run) {
+                searched.circling.push(run);
             }
             return;
         }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 
 use super::super::common::{SetArgs, read_scenario};
 use super::super::which::{check_plants, planted};
@@ -168,7 +168,12 @@ impl Design {
     }
 
     /// So many runs with its own faults at other moments, until one breaks that property.
-    pub(super) fn about(&self, finding: &Finding, runs: u64) -> Result<About, Failure> {
+    pub(super) fn about(
+        &self,
+        finding: &Finding,
+        runs: u64,
+        pool: &Pool<'_>,
+    ) -> Result<About, Failure> {
         let (scenario, calm) = (self.read(&[])?, self.calm(&[])?);
         let warm = |seed| {
             Session::warm(calm.clone(), self.registry.clone(), seed).expect("it was run before")
@@ -183,8 +188,7 @@ impl Design {
             guided: false,
             first: false,
         };
-        let pool = Pool { jobs: None, progress: &|_| {}, stop: &AtomicBool::new(false) };
-        search.about(&finding.property, &pool).map_err(|aborted| self.store_aborted(&aborted))
+        search.about(&finding.property, pool).map_err(|aborted| self.store_aborted(&aborted))
     }
 
     /// Its own faults in a run as a search makes it, in which more rests than in one that explains.

@@ -12,7 +12,6 @@
 
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::atomic::AtomicBool;
 
 use super::design::{Design, LEG_RUNS, Manner};
 use crate::campaign::pool::Pool;
@@ -134,8 +133,7 @@ impl Fuzz {
             sweep: None,
             also: &self.also,
         };
-        let stop = AtomicBool::new(false);
-        let pool = Pool { jobs: None, progress: &|_| {}, stop: &stop };
+        let pool = Pool::of(None);
         let searched = design.search(how, &pool).map_err(Finding::of)?;
         let Some(found) = searched.found.first() else {
             let doubt = design.doubt(&searched).map_err(Finding::of)?;

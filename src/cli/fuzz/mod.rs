@@ -11,7 +11,7 @@ mod store;
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
@@ -221,12 +221,12 @@ impl FuzzArgs {
         for nth in part.numbers(self.manner().legs()) {
             let leg = design.leg(nth, self.manner(), pool)?;
             let (counts, known) = (Leg::of(&leg), searched.found.len());
-            self.keep_as_drawn(&design, &leg)?;
-            searched.add(&counts, leg.found);
+            searched.add(&counts, leg.found.clone());
             for found in &searched.found[known..] {
                 let Stored { path, claim, .. } = self.store(&design, found)?;
                 complain(&format!("{}: {claim}\n  {}", found.violation.property, replay_of(&path)));
             }
+            self.keep_as_drawn(&design, &leg)?;
             if pool.stop.load(Ordering::Relaxed) {
                 break;
             }
@@ -237,20 +237,19 @@ impl FuzzArgs {
 
     /// What was found is stored whoever stopped the search.
     fn store(&self, design: &Design, found: &Found) -> Result<Stored, Failure> {
-        let never = AtomicBool::new(false);
-        let pool = Pool { jobs: self.jobs, progress: &|_| {}, stop: &never };
         let (property, claim) = (found.violation.property, &found.violation.claim);
         if !self.output.style.quiet {
             // Of a large design that takes minutes.
             complain(&format!("run {} breaks {property}; making its plan small", found.run));
         }
-        let stored = design.store(found, &pool);
+        let stored = design.store(found, &Pool::of(self.jobs));
         stored.inspect_err(|_| complain(&format!("found, and not kept: {property}: {claim}")))
     }
 
     fn keep_as_drawn(&self, design: &Design, searched: &Searched) -> Outcome {
         let breaking = if self.keep_going { &searched.breaking[..] } else { &[] };
-        let kept = [design.store_circling(&searched.circling)?, design.store_breaking(breaking)?];
+        let circling = design.store_circling(&searched.circling)?;
+        let kept = [circling, design.store_breaking(breaking, &Pool::of(self.jobs))?];
         for kept in kept.iter().flatten().filter(|_| !self.output.style.quiet) {
             complain(kept);
         }
@@ -344,7 +343,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             args.output.print(&report::pretty(&json));
         }
     }
-    args.keep_as_drawn(&design, &searched)?;
+    args.ci.or_tell(args.keep_as_drawn(&design, &searched), &args.scenario, args.reproduce())?;
     if 0 < searched.given_up && !args.parts.merged.is_empty() && !args.output.style.quiet {
         complain("runs that were given up lie in given-up/ where each shard was written");
     }
@@ -393,9 +392,10 @@ pub(super) fn at_other_moments(
     finding: &Finding,
     runs: u64,
     registry: &Registry,
+    pool: &Pool<'_>,
 ) -> Result<Moved, Failure> {
     let design = design_of(file, registry)?;
-    let About { found, held } = design.about(finding, runs)?;
+    let About { found, held } = design.about(finding, runs, pool)?;
     let Some(Found { seed, plan, violation, .. }) = &found else { return Ok(Moved::Held(held)) };
     let faults = format!("fault={}", written::list(&design.whole(plan)?, &design.words));
     let mut words = ["hadr", "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();

@@ -4,23 +4,23 @@
 //! Never here: what is simpler (`campaign::shrink`).
 //! Modelled on: Hypothesis' database; TigerBeetle's seeds, which carry their commit.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::super::ci::RUNS_TO_ITS_END;
 use super::super::common::{complain, replay_of, write_file};
 use super::super::files::Disk;
 use super::super::which::WhichRun;
-use super::super::{Failure, compare};
+use super::super::{Failure, Outcome, compare};
 use super::design::Design;
 use crate::campaign::control::{Coincidence, coincidence};
 use crate::campaign::finding::Workbench;
 use crate::campaign::fuzz::{Aborted, Circling, Found};
-use crate::campaign::pool::Pool;
+use crate::campaign::pool::{Panicked, Pool};
 use crate::campaign::shrink::{Case, Shrunk};
 use crate::engine::digest::hash;
 use crate::engine::time::SimTime;
 use crate::faults::Fault;
+use crate::oracle::Violation;
 use crate::report::fuzz_text::doubted;
 use crate::report::run_json::hex;
 use crate::runner::{Record, Watch};
@@ -53,6 +53,13 @@ pub(super) struct Stored {
     pub(super) coincidence: Option<Coincidence>,
 }
 
+/// A file that was written, and the run that it makes.
+struct Verified {
+    path: PathBuf,
+    claim: String,
+    record: Record,
+}
+
 impl Design {
     /// The smallest case that breaks the same property.
     fn shrink(&self, found: &Found, pool: &Pool<'_>) -> Result<Shrunk, Failure> {
@@ -62,7 +69,7 @@ impl Design {
         let honest = (!self.plants.is_empty()).then(|| Workbench::new(&honest));
         let (plan, property) = (found.plan.clone(), found.violation.property);
         let shrunk = Workbench::new(&warm).shrink(plan, property, honest.as_ref(), pool);
-        shrunk.map_err(|panicked| Failure::of_run(&panicked, self.reproduce.clone()))
+        shrunk.map_err(|panicked| self.failure(&panicked))
     }
 
     /// Whether a case breaks the property of a finding about as often without the plants.
@@ -82,7 +89,7 @@ impl Design {
         };
         let honest = Design { plants: Vec::new(), ..self.clone() };
         coincidence(found.seed, [&|seed| breaks(&honest, seed), &|seed| breaks(self, seed)], pool)
-            .map_err(|panicked| Failure::of_run(&panicked, self.reproduce.clone()))
+            .map_err(|panicked| self.failure(&panicked))
     }
 
     /// Writes a case as a scenario; `told`: what happens in it, and which run found it.
@@ -132,7 +139,7 @@ impl Design {
         let Aborted { seed, plan, is_unplanted, panicked } = aborted;
         let plants = if *is_unplanted { Vec::new() } else { self.plants.clone() };
         let design = Design { plants, ..self.clone() };
-        let case = Case { sets: Vec::new(), plan: plan.clone() };
+        let case = as_drawn(plan);
         let told = [panicked.message.as_str(), "a run"];
         let reproduce = match design.write(&case, &self.finding(RUNS_TO_ITS_END, *seed), told) {
             Ok(path) => replay_of(&path),
@@ -143,34 +150,43 @@ impl Design {
 
     /// Writes the plans of runs that were given up, as they are, and says where.
     pub(super) fn store_circling(&self, all: &[Circling]) -> Result<Option<String>, Failure> {
-        let claim = "a search gave it up for too many events";
-        let all = all.iter().map(|run| (&run.plan, self.finding(RUNS_TO_ITS_END, run.seed), claim));
-        self.store_as_drawn(GIVEN_UP, "runs that were given up", all)
-    }
-
-    /// Likewise those of violating runs.
-    pub(super) fn store_breaking(&self, all: &[Found]) -> Result<Option<String>, Failure> {
-        let all = all.iter().map(|Found { seed, plan, violation, .. }| {
-            (plan, self.finding(violation.property, *seed), violation.claim.as_str())
-        });
-        self.store_as_drawn(UNSHRUNK, "violating runs as they were drawn", all)
-    }
-
-    /// Not under a plant: such a file expects a violation, and nobody has run it to see one.
-    fn store_as_drawn<'a>(
-        &self,
-        folder: &str,
-        what: &str,
-        runs: impl Iterator<Item = (&'a Vec<Fault>, Finding, &'a str)>,
-    ) -> Result<Option<String>, Failure> {
-        let design = Design { folder: self.folder.join(folder), ..self.clone() };
-        let mut files = BTreeSet::new(); // a search may make one run twice
-        for (plan, finding, claim) in runs.filter(|_| self.plants.is_empty()) {
-            let case = Case { sets: Vec::new(), plan: plan.clone() };
-            files.insert(design.write(&case, &finding, [claim, "a run"])?);
+        let Some(design) = self.beside(GIVEN_UP) else { return Ok(None) };
+        let told = ["a search gave it up for too many events", "a run"];
+        for Circling { seed, plan } in all {
+            design.write(&as_drawn(plan), &self.finding(RUNS_TO_ITS_END, *seed), told)?;
         }
-        let (kept, replay) = (files.len(), replay_of(&design.folder));
-        Ok((0 < kept).then(|| format!("{what}, {kept} kept, are judged by: {replay}")))
+        Ok(design.has_kept("runs that were given up", all.len()))
+    }
+
+    /// Likewise those of violating runs, each tried from its file.
+    pub(super) fn store_breaking(
+        &self,
+        all: &[Found],
+        pool: &Pool<'_>,
+    ) -> Result<Option<String>, Failure> {
+        let Some(design) = self.beside(UNSHRUNK) else { return Ok(None) };
+        let one = |nth: usize| {
+            let (found, mut case) = (&all[nth], as_drawn(&all[nth].plan));
+            design.write_verified(&mut case, found, ("a run", None), Watch::default()).map(drop)
+        };
+        let written = pool.run(all.len(), one).map_err(|panicked| self.failure(&panicked))?;
+        written.into_iter().collect::<Outcome>()?;
+        Ok(design.has_kept("violating runs as they were drawn", all.len()))
+    }
+
+    /// With a folder for runs as they were drawn. Not under a plant: such a file lays a violation
+    /// to the plant, and nobody has made sure of that.
+    fn beside(&self, folder: &str) -> Option<Design> {
+        self.plants.is_empty().then(|| Design { folder: self.folder.join(folder), ..self.clone() })
+    }
+
+    fn has_kept(&self, what: &str, kept: usize) -> Option<String> {
+        let replay = replay_of(&self.folder);
+        (0 < kept).then(|| format!("{what}, {kept} kept, are judged by: {replay}"))
+    }
+
+    fn failure(&self, panicked: &Panicked) -> Failure {
+        Failure::of_run(panicked, self.reproduce.clone())
     }
 
     /// What makes a run end where the search has ended it.
@@ -181,40 +197,51 @@ impl Design {
         Some(format!("run.horizon=\"{}ms\"", ended_at.since(zero).as_nanos().div_ceil(1_000_000)))
     }
 
+    /// Writes a case, runs the file, and writes it again with what that run showed. By its digests
+    /// a replay tells a run that was mended from one that has only become another.
+    fn write_verified(
+        &self,
+        case: &mut Case,
+        found: &Found,
+        (found_by, coincidence): (&str, Option<Coincidence>),
+        watch: Watch,
+    ) -> Result<Verified, Failure> {
+        let mut finding = self.finding(found.violation.property, found.seed);
+        // The file is what is run: nothing that only the search knows can matter.
+        let run = |case: &Case| -> Result<_, Failure> {
+            let path = self.write(case, &finding, [&found.violation.claim, found_by])?;
+            let record = run_of(&path).simulate((*self.registry).clone(), watch)?.record;
+            Ok((path, record))
+        };
+        let (mut path, mut record) = run(case)?;
+        // A search ends its runs sooner, and a later audit may not look for the same writes.
+        if again(found, &record).is_none()
+            && let Some(horizon) = self.horizon_of(case, found.seed)
+        {
+            let _stays_if_it_must = std::fs::remove_file(&path);
+            case.sets.push(horizon);
+            (path, record) = run(case)?;
+        }
+        finding.digests = [hex(record.digest), hex(record.history_digest)];
+        // A smaller run has other times, and perhaps other services.
+        let claim = again(found, &record).unwrap_or(&found.violation).claim.clone();
+        self.write(case, &finding, [&doubted(&claim, coincidence), found_by])?;
+        if again(found, &record).is_none() {
+            complain(&format!("{}: the stored run does not show it", path.display()));
+        }
+        Ok(Verified { path, claim, record })
+    }
+
     /// Shrinks a finding and writes it.
     pub(super) fn store(&self, found: &Found, pool: &Pool<'_>) -> Result<Stored, Failure> {
         let mut shrunk = self.shrink(found, pool)?;
         let coincidence = self.control(&shrunk.case, found, pool)?;
-        let property = found.violation.property;
-        let mut finding = self.finding(property, found.seed);
-        let told = [found.violation.claim.as_str(), &format!("run {}", found.run)];
-        let breaks = |record: &Record| record.violations.iter().any(|it| it.property == property);
-        // The file is what is run: nothing that only the search knows can matter.
-        let run = |case: &Case| -> Result<_, Failure> {
-            let path = self.write(case, &finding, told)?;
-            let scenario = path.to_string_lossy().into_owned();
-            let which = WhichRun { scenario, ..WhichRun::default() };
-            let watch = Watch { story: true, ..Watch::default() };
-            let record = which.simulate((*self.registry).clone(), watch)?.record;
-            Ok((path, which, record))
-        };
-        let (mut path, mut which, mut record) = run(&shrunk.case)?;
-        // A search ends its runs sooner, and a later audit may not look for the same writes.
-        if !breaks(&record)
-            && let Some(horizon) = self.horizon_of(&shrunk.case, found.seed)
-        {
-            let _stays_if_it_must = std::fs::remove_file(&path);
-            shrunk.case.sets.push(horizon);
-            (path, which, record) = run(&shrunk.case)?;
-        }
-        finding.digests = [hex(record.digest), hex(record.history_digest)];
-        // The smaller run has other times, and perhaps other services.
-        let again = record.violations.iter().find(|again| again.property == finding.property);
-        let claim = again.map_or(told[0], |again| &again.claim).to_string();
-        self.write(&shrunk.case, &finding, [&doubted(&claim, coincidence), told[1]])?;
-        if !breaks(&record) {
-            complain(&format!("{}: the stored run does not show it", path.display()));
-        }
+        let found_by = format!("run {}", found.run);
+        let watch = Watch { story: true, ..Watch::default() };
+        let Verified { path, claim, record } =
+            self.write_verified(&mut shrunk.case, found, (&found_by, coincidence), watch)?;
+        let breaks = |record: &Record| again(found, record).is_some();
+        let mut which = run_of(&path);
         which.set.sets = self.words.mended(&*self.calm(&[])?);
         let mut is_known = breaks(&record) && self.plants.is_empty() && !which.set.sets.is_empty();
         for nth in 0..SEEDS_MENDED {
@@ -224,6 +251,19 @@ impl Design {
         }
         Ok(Stored { path, shrunk, claim, record, is_known, coincidence })
     }
+}
+
+fn as_drawn(plan: &[Fault]) -> Case {
+    Case { sets: Vec::new(), plan: plan.to_vec() }
+}
+
+fn run_of(file: &Path) -> WhichRun {
+    WhichRun { scenario: file.to_string_lossy().into_owned(), ..WhichRun::default() }
+}
+
+/// How a run breaks the property of a finding.
+fn again<'a>(found: &Found, record: &'a Record) -> Option<&'a Violation> {
+    record.violations.iter().find(|again| again.property == found.violation.property)
 }
 
 /// A path as an include of a file in `folder`.
