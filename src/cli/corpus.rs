@@ -17,7 +17,7 @@ use super::{Failure, Outcome, caught, compare, fuzz};
 use crate::campaign::expect::disappointments;
 use crate::campaign::pool::Pool;
 use crate::faults::{Fault, Kind, Trigger};
-use crate::oracle::{Gap, PROPERTIES};
+use crate::oracle::PROPERTIES;
 use crate::report::run_json::hex;
 use crate::report::told::Told;
 use crate::runner::{Record, Watch};
@@ -220,9 +220,8 @@ fn one(
     let which = WhichRun { scenario: scenario_file, ..WhichRun::default() };
     let run = || which.simulate(registry.clone(), Watch::default()).map(|done| done.record);
     let record = run()?;
-    if finding.property == RUNS_TO_ITS_END {
-        fuzz::repeat(file, finding, registry)?;
-    }
+    let is_given_up =
+        finding.property == RUNS_TO_ITS_END && fuzz::gives_up(file, finding, registry)?;
     let (judged, unhindered);
     let (mut unexpected, mut outcome) = match without_idle_faults(scenario, &record) {
         None => outcome(finding, &record, scenario),
@@ -243,16 +242,21 @@ fn one(
         }
     }
     let is_to_hold = scenario.expect.verdict != Some(ExpectedVerdict::Violated);
-    let was_seen = !finding.digests[1].is_empty();
     let mut changes = changes(finding, &record, registry);
     if !(scenario.expect.measures.is_empty() && scenario.expect.phases.is_empty()) {
         changes += "; the bounds of [expect] are not judged in a finding";
     }
-    if unexpected.is_none() && is_to_hold && was_seen && is_another && 0 < runs {
+    let may_be_luck = unexpected.is_none() && is_to_hold && is_another && 0 < runs;
+    if may_be_luck && is_given_up {
+        outcome += " in this run, which is too long to be tried at other moments";
+    } else if may_be_luck {
         match fuzz::at_other_moments(file, finding, runs, registry, pool)? {
-            Moved::Held(held) => {
+            Moved::Held { held, unseen } => {
                 outcome += &format!(", also with its faults at {held} of {runs} other moments");
-                unexpected = (held == 0).then_some(Told::INCONCLUSIVE);
+                if 0 < unseen {
+                    outcome += &format!(", and was not seen to at {unseen}");
+                }
+                unexpected = (held <= unseen).then_some(Told::INCONCLUSIVE);
             }
             Moved::Breaks { property, reproduce } => {
                 unexpected = Some(property);
@@ -322,7 +326,7 @@ fn outcome<'a>(
         None if needs_clients && scenario.loads.is_empty() => {
             (Some(Told::INCONCLUSIVE), "the design has no workload any more".to_string())
         }
-        None => match record.gaps.iter().find(|gap| hides(gap, own)) {
+        None => match record.gaps.iter().find(|gap| gap.hides(own)) {
             Some(gap) => (Some(Told::INCONCLUSIVE), format!("{own} was not seen to hold: {gap}")),
             None if 0 < idle => (None, format!("{own} holds ({idle} of its faults never struck)")),
             None => (None, format!("{own} holds")),
@@ -330,21 +334,11 @@ fn outcome<'a>(
     }
 }
 
-/// Whether a property may break unseen behind a gap.
-fn hides(gap: &Gap, own: &str) -> bool {
-    match gap {
-        Gap::FaultNeverStruck { .. } => false,
-        Gap::CheckerGaveUp { property } => *property == own,
-        Gap::AuditIncomplete { .. } => own.starts_with("audit/"),
-        Gap::Unseen { .. } => true,
-    }
-}
-
 /// Whether it is the run that was stored; if not, which model moved.
 fn changes(finding: &Finding, record: &Record, registry: &Registry) -> String {
     let [digest, history] = [record.digest, record.history_digest].map(hex);
     if finding.digests[1].is_empty() {
-        return "no digest was stored".to_string(); // the search never saw its end
+        return "no digest was stored".to_string(); // no run of this file was seen to break it
     }
     if finding.digests == [digest, history.clone()] {
         return "same run".to_string();

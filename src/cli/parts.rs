@@ -25,7 +25,8 @@ use crate::systems::Registry;
 /// Flags of every campaign that can be cut.
 #[derive(Args, Default)]
 pub(super) struct PartArgs {
-    /// Run this part only, the third of eight say, and keep it in a file for `hadr merge`
+    /// Run this part only, the third of eight say, and keep it in a file for `hadr merge`,
+    /// whose status is the verdict
     #[arg(long, value_name = "3/8", value_parser = part, help_heading = "Reproduction")]
     pub(super) shard: Option<Part>,
 

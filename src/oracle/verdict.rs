@@ -58,6 +58,18 @@ pub enum Gap {
     },
 }
 
+impl Gap {
+    /// Whether the property of this name may have broken unseen behind it.
+    pub fn hides(&self, name: &str) -> bool {
+        match self {
+            Gap::FaultNeverStruck { .. } => false,
+            Gap::CheckerGaveUp { property } => *property == name,
+            Gap::AuditIncomplete { .. } => name.starts_with("audit/"),
+            Gap::Unseen { .. } => true,
+        }
+    }
+}
+
 fn name<'de, D: serde::Deserializer<'de>>(from: D) -> Result<&'static str, D::Error> {
     serde::Deserialize::deserialize(from).map(|name: String| interned(&name))
 }

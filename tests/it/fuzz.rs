@@ -352,7 +352,7 @@ fn so_can_whatever_a_search_makes_of_it() {
                 0 => [plan.clone(), draws.plan_at(&plan, &moment)].concat(),
                 1 => [plan.clone(), draws.plan_against(&plan, &moment)].concat(),
                 2 => draws.spliced(&plan, &first),
-                3 => draws.moved(&plan),
+                3 => draws.moved(&plan, SimDuration::ZERO),
                 _ => draws.changed(&plan, SimDuration::ZERO),
             };
             all.extend(next.iter().filter(|fault| !plan.contains(fault)).cloned());

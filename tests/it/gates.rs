@@ -73,7 +73,7 @@ fn a_finding_that_cannot_be_written_is_told_all_the_same() {
     let search = ["fuzz", &design, "--plant", "ZOOKEEPER-1208", "--runs", "16"];
     let (_, told, status) =
         outcome(&[&search[..], &["--out", &no_folder, "--junit", &junit]].concat());
-    assert!(status == 2 && told.contains("found, and not kept: "), "{told}");
+    assert!(status == 2 && told.contains("found, and no small plan kept: "), "{told}");
     assert!(folder.read("junit.xml").contains("<failure"));
 }
 
@@ -91,7 +91,7 @@ fn a_run_that_a_search_gave_up_is_kept_and_judged_to_its_end() {
     assert!(text.contains(&format!("\n{} of them went in circles", kept.len())), "{text}");
     assert!(told.contains(&format!("hadr replay {out}/given-up")), "{told}");
     let (text, _, status) = outcome(&["replay", &kept[0].to_string_lossy()]);
-    assert!(status == 0 && text.contains("model/runs-to-its-end holds"), "{text}");
+    assert!(status == 0 && text.contains("holds in this run, which is too long"), "{text}");
 }
 
 /// With the stock horizon a run ended before anything was overdue.

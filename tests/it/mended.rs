@@ -53,6 +53,44 @@ fn a_fault_that_has_missed_its_moment_mends_nothing() {
     assert!(status == 1 && told.contains("is not mended") && told.contains("hadr run "), "{told}");
 }
 
+/// The first fault comes late and brings on the steps of the others, which do not say when. Under
+/// this seed the write is spared. Like that of a panic, the file has no digests.
+#[test]
+fn faults_whose_steps_come_late_are_tried_at_other_moments_too() {
+    let folder = Folder::new();
+    folder.file("base.toml", include_str!("../../scenarios/cases/zookeeper/base.toml"));
+    let text = include_str!("../../scenarios/cases/zookeeper/epoch-before-log.toml")
+        .replace("after = \"10us\"", "after = '10us', since = '8m'")
+        .replace("[run]", "[run]\nhorizon = '25m'\njitter = '0s'")
+        .replace("\"violated\"", "'passed'");
+    let text = format!("{text}[finding]\nproperty = 'log/committed-survives'\nseed = 1");
+    let (told, _, status) = outcome(&["replay", &folder.file("a.toml", &text), "--runs=32"]);
+    let is_moved = told.contains("before = ");
+    assert!(status == 1 && told.contains("is not mended") && is_moved, "{told}");
+}
+
+/// At some other paces the servers are away until the horizon.
+#[test]
+fn a_run_that_never_heals_does_not_speak_for_a_mend() {
+    let folder = Folder::new();
+    let kill = "{ kind = 'kill', target = 'zk-majority', at = '1s', for = '10m' }";
+    let text = finding(&ensemble(3, ""), kill, "service/returns-after-heal");
+    let (told, ..) = outcome(&["replay", &folder.file("a.toml", &text), "--runs=16"]);
+    assert!(told.contains("was not seen to at") && !told.contains("16 of 16"), "{told}");
+}
+
+/// This bug needs no fault.
+#[test]
+fn a_sweep_judges_its_run_without_faults() {
+    let folder = Folder::new();
+    let design = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/fuzz/zookeeper.toml");
+    let out = folder.path("out").display().to_string();
+    let sweep = ["fuzz", design, "--plant=ZOOKEEPER-1208", "--sweep=single", "--format=json"];
+    let (told, _, status) = outcome(&[&sweep[..], &["--out", &out]].concat());
+    let told: serde_json::Value = serde_json::from_str(&told).expect("JSON");
+    assert_eq!((status, told["runs"].as_u64()), (1, Some(1)));
+}
+
 /// Two servers bear no loss for good, which is not what the finding is about.
 #[test]
 fn what_else_is_wrong_with_a_design_is_not_laid_to_a_finding() {

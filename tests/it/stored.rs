@@ -4,7 +4,10 @@
 //! Never here: commands that read a design alone (`gates`).
 //! Modelled on: DESIGN 6.
 
+use hadr::campaign::fuzz::Search;
+use hadr::campaign::pool::Pool;
 use hadr::faults::Group;
+use hadr::runner::Session;
 use hadr::scenario::{Vocabulary, written};
 
 use crate::cli::{Folder, outcome};
@@ -102,7 +105,7 @@ fn a_finding_is_not_mended_by_taking_its_clients_away() {
     let finding = "[finding]\nproperty = 'service/returns-after-heal'\nseed = 0";
     let statuses = [WRITER, ""].map(|clients| {
         let text = format!("{ENSEMBLE}{clients}{KILL}for = '1s'\n{finding}");
-        outcome(&["replay", &folder.file("a.toml", &text)]).2
+        outcome(&["replay", &folder.file("a.toml", &text), "--runs", "4"]).2
     });
     assert_eq!(statuses, [0, 3]);
 }
@@ -202,6 +205,50 @@ fn a_plan_that_was_kept_as_drawn_is_not_mended_by_luck() {
     folder.file("a.toml", &format!("{design}\nconfig.zookeeper.snapCount = 4"));
     let (text, ..) = outcome(&["replay", &format!("{out}/unshrunk")]);
     assert!(text.contains("is not mended") && !text.contains("ok   "), "{text}");
+}
+
+#[test]
+fn a_merge_leaves_no_folder_with_some_of_the_plans() {
+    let folder = Folder::new();
+    let [out, merged] = ["out", "merged"].map(|name| folder.path(name).display().to_string());
+    let search = ["fuzz", LOSES_A_WRITE, "--runs=32", "--leg=16", "--keep-going", "--shard=1/1"];
+    outcome(&[&search[..], &["--out", &out]].concat());
+    let (_, told, status) =
+        outcome(&["merge", &format!("{out}/shard-1-of-1.jsonl"), "--out", &merged]);
+    assert!(status == 1 && told.contains("unshrunk/ beside each shard"), "{told}");
+    assert!(folder.path("out/unshrunk").exists() && !folder.path("merged/unshrunk").exists());
+}
+
+#[test]
+fn a_finding_is_told_though_further_plans_cannot_be_kept() {
+    let folder = Folder::new();
+    folder.file("unshrunk", "");
+    let (out, junit) = (folder.path("").display().to_string(), folder.file("junit.xml", ""));
+    let search = ["fuzz", LOSES_A_WRITE, "--runs=16", "--keep-going", "--out", &out];
+    assert_eq!(outcome(&[&search[..], &["--junit", &junit]].concat()).2, 2);
+    assert!(folder.read("junit.xml").contains("log/committed-survives"));
+}
+
+#[test]
+fn a_panic_does_not_take_along_what_was_found_before_it() {
+    let Case { scenario, registry } =
+        Case::load("../fuzz/zookeeper", &["plants=['ZOOKEEPER-1208']"]).expect("a design");
+    let warm = |seed| {
+        assert_eq!(seed, 0, "the second branch panics");
+        Session::warm(scenario.clone(), registry.clone(), seed).expect("a design")
+    };
+    let search = Search {
+        warm: &warm,
+        honest: None,
+        known: Vec::new(),
+        palette: &scenario.palette(&Vocabulary::of(&registry)),
+        root: 0,
+        runs: 32,
+        guided: false,
+        first: false,
+    };
+    let aborted = search.run(&Pool::of(None)).expect_err("it panics");
+    assert!(aborted.seed == 1 && !aborted.breaking.is_empty(), "{aborted:?}");
 }
 
 /// Under this root the search loses the one copy that an operator has left of a file.

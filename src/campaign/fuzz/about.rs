@@ -4,9 +4,12 @@
 //! Never here: new faults, which would find what else is wrong with a design.
 //! Modelled on: Hypothesis, which tries the neighbours of a stored example.
 
-use super::{Aborted, Branch, FUTURES, Fate, Found, Search};
+use super::{Aborted, Branch, FUTURES, Fate, Found, Search, Tried};
 use crate::campaign::pool::Pool;
+use crate::engine::time::SimDuration;
 use crate::faults::draw::Drawer;
+use crate::faults::{End, Trigger};
+use crate::oracle::sometimes::HEALED;
 
 /// Branches that are carried out together.
 const ROUND: usize = 4;
@@ -16,21 +19,27 @@ const ROUND: usize = 4;
 pub struct About {
     /// The first run that breaks its property; without one, the first that breaks another.
     pub found: Option<Found>,
-    /// Runs in which a fault struck, and that came to their end without a violation.
+    /// Runs in which a fault struck, and the property was seen to hold.
     pub held: u64,
+    /// Runs in which a fault struck, and the property may have broken unseen.
+    pub unseen: u64,
 }
 
 impl Search<'_> {
-    /// Moves a known plan until it breaks this property.
+    /// Moves a known plan until it breaks this property. Under each seed it also stays as it is.
     ///
     /// # Errors
     /// A run that panicked.
     pub fn about(&self, property: &str, pool: &Pool<'_>) -> Result<About, Aborted> {
+        let own = Branch { seed: self.root, plan: Vec::new(), futures: self.known.clone() };
+        let own = self.explore(&own)?;
+        let is_to_heal = own.iter().all(heals);
+        let met_by = own.iter().filter_map(met_by).max().unwrap_or_default();
         let branch = |nth: u64| {
             let mut draws = Drawer::new(self.palette, self.root, nth);
-            let futures = (0..FUTURES.min(self.runs - nth * FUTURES)).map(|_| {
+            let futures = (0..FUTURES.min(self.runs - nth * FUTURES)).map(|future| {
                 let plan = draws.pick(&self.known);
-                draws.moved(&plan)
+                if future + 1 == FUTURES { plan } else { draws.moved(&plan, met_by) }
             });
             let (seed, futures) = (self.root.wrapping_add(nth), futures.collect());
             Branch { seed, plan: Vec::new(), futures }
@@ -39,14 +48,18 @@ impl Search<'_> {
         let mut about = About::default();
         let mut all = (0..self.runs.div_ceil(FUTURES)).map(branch).peekable();
         while all.peek().is_some() {
-            for tried in self.round(&Vec::from_iter(all.by_ref().take(ROUND)), run, pool)? {
+            for tried in self.round(&Vec::from_iter(all.by_ref().take(ROUND)), run, pool) {
+                let tried = tried?;
                 (run, events) = (run + 1, events + tried.judged.events);
                 let judged = &tried.judged;
                 let is_struck = judged
                     .fates_of(&tried.plan)
                     .any(|(injury, _)| matches!(injury.fate, Fate::Struck { .. }));
-                let is_tried = (is_struck || tried.plan.is_empty()) && !judged.given_up;
-                about.held += u64::from(is_tried && judged.violations.is_empty());
+                let is_tried = (is_struck || tried.plan.is_empty()) && judged.violations.is_empty();
+                let is_unseen = judged.gaps.iter().any(|gap| gap.hides(property))
+                    || is_to_heal && !heals(&tried);
+                about.held += u64::from(is_tried && !is_unseen);
+                about.unseen += u64::from(is_tried && is_unseen);
                 let own = judged.violations.iter().find(|one| one.property == property);
                 let Some(violation) = own.or(judged.violations.first()).cloned() else { continue };
                 let found = Found { run, events, seed: tried.seed, plan: tried.plan, violation };
@@ -58,4 +71,20 @@ impl Search<'_> {
         }
         Ok(about)
     }
+}
+
+/// Where faults last beyond the horizon, nobody is asked to come back.
+fn heals(run: &Tried) -> bool {
+    run.judged.reached.goals().any(|goal| goal == HEALED)
+}
+
+/// When the last fault before the last act struck, or was ended by a step.
+fn met_by(run: &Tried) -> Option<SimDuration> {
+    let fates = run.judged.fates_of(&run.plan);
+    let fates = fates.filter(|(_, fault)| fault.when.trigger != Trigger::OthersOver);
+    let moments = fates.filter_map(|(injury, fault)| {
+        let Fate::Struck { at, until, .. } = injury.fate else { return None };
+        Some(until.filter(|_| matches!(fault.until, End::On(_))).unwrap_or(at).since(run.zero))
+    });
+    moments.max()
 }

@@ -31,7 +31,7 @@ use crate::runner::behaviour::{Behaviour, Hit};
 use crate::runner::{Judged, Session, Trunk};
 
 /// Grows when a search draws or judges otherwise: what an older one has stored counts no more.
-pub const VERSION: u64 = 6;
+pub const VERSION: u64 = 7;
 
 /// Branches in a round.
 const BRANCHES: u64 = 32;
@@ -43,7 +43,7 @@ const AT_A_STEP: u64 = 3;
 const CAST_BY: SimDuration = SimDuration::from_secs(60);
 /// Of the runs that it gives up, a search keeps the first so many; one that it makes twice, once.
 const CIRCLING_MAX: usize = 256;
-/// Likewise of those that break a property.
+/// Likewise of those that break a property; and the first that breaks each.
 const BREAKING_MAX: usize = 32;
 
 /// What is searched, and how.
@@ -92,6 +92,19 @@ pub struct Aborted {
     pub is_unplanted: bool,
     /// What it said, and who is to blame.
     pub panicked: Panicked,
+    /// [`Searched::breaking`] of the branches before it.
+    pub breaking: Vec<Found>,
+}
+
+impl Aborted {
+    /// Of a run under this seed and plan.
+    pub fn of(seed: u64, plan: &[Fault], panicked: Panicked) -> Aborted {
+        Aborted { seed, plan: plan.to_vec(), is_unplanted: false, panicked, breaking: Vec::new() }
+    }
+
+    fn after(self, searched: &Searched) -> Aborted {
+        Aborted { breaking: searched.breaking.clone(), ..self }
+    }
 }
 
 /// A run that was given up for too many events: nobody knows whether it would have come to rest.
@@ -206,7 +219,8 @@ impl Search<'_> {
             let branches: Vec<Branch> = (0..left)
                 .map(|nth| self.branch((&reached, &corpus), &calm, round * BRANCHES + nth))
                 .collect();
-            for tried in self.round(&branches, searched.runs, pool)? {
+            for tried in self.round(&branches, searched.runs, pool) {
+                let tried = tried.map_err(|aborted| aborted.after(&searched))?;
                 self.reach(&mut reached, &tried.judged.behaviour);
                 Search::learn(tried, &mut corpus, &mut searched);
             }
@@ -238,7 +252,7 @@ impl Search<'_> {
         branches: &[Branch],
         made: u64,
         pool: &Pool<'_>,
-    ) -> Result<Vec<Tried>, Aborted> {
+    ) -> Vec<Result<Tried, Aborted>> {
         let finds = |run: &Tried| !(run.is_excused || run.judged.violations.is_empty());
         let is_last = |branch: &Result<Vec<Tried>, Aborted>| match branch {
             Ok(runs) => self.first && runs.iter().any(finds),
@@ -248,8 +262,11 @@ impl Search<'_> {
         let round = Pool { progress: &progress, ..*pool };
         let tried = round.run_until(branches.len(), |nth| self.explore(&branches[nth]), is_last);
         let tried = tried.expect("a branch catches the panics of its runs");
-        let tried: Vec<Vec<Tried>> = tried.into_iter().collect::<Result<_, _>>()?;
-        Ok(tried.into_iter().flatten().collect())
+        let runs = |branch: Result<Vec<Tried>, Aborted>| match branch {
+            Ok(runs) => runs.into_iter().map(Ok).collect(),
+            Err(aborted) => vec![Err(aborted)],
+        };
+        tried.into_iter().flat_map(runs).collect()
     }
 
     fn branch(
@@ -364,10 +381,12 @@ impl Search<'_> {
             let (run, events) = (searched.runs, searched.events);
             let found = Found { run, events, seed, plan, violation: violation.clone() };
             let is_same = |kept: &Found| kept.seed == seed && kept.plan == found.plan;
-            if searched.breaking.len() < BREAKING_MAX && !searched.breaking.iter().any(is_same) {
+            let is_first = !searched.has_found(violation.property);
+            let has_room = is_first || searched.breaking.len() < BREAKING_MAX;
+            if has_room && !searched.breaking.iter().any(is_same) {
                 searched.breaking.push(found.clone());
             }
-            if !searched.has_found(violation.property) {
+            if is_first {
                 searched.found.push(found);
             }
             return; // nobody goes on from there
@@ -388,10 +407,6 @@ impl Search<'_> {
 
 /// A panic is worth little without the faults that led to it.
 fn caught<T>(seed: u64, plan: &[Fault], run: impl FnOnce() -> T) -> Result<T, Aborted> {
-    catch_unwind(AssertUnwindSafe(run)).map_err(|cause| Aborted {
-        seed,
-        plan: plan.to_vec(),
-        is_unplanted: false,
-        panicked: Panicked::of(0, cause.as_ref()),
-    })
+    catch_unwind(AssertUnwindSafe(run))
+        .map_err(|cause| Aborted::of(seed, plan, Panicked::of(0, cause.as_ref())))
 }

@@ -70,21 +70,26 @@ impl Search<'_> {
         } else if leg < Depth::Pairs.legs() {
             dealt(faults.iter().map(at_rest), leg - 1, LEGS_AT_REST)
         } else {
-            let calm = self.round(&[start(vec![Vec::new()])], 0, pool)?;
+            let calm = self.explore(&start(vec![Vec::new()]))?;
             let singles = calm.iter().flat_map(|run| after(run, &faults));
             let singles = singles.flat_map(|branch| branch.futures);
             dealt(singles, leg - Depth::Pairs.legs(), LEGS_AT_STEPS)
         };
-        let firsts = self.round(&[start(firsts)], 0, pool)?;
+        let firsts = self.explore(&start(firsts))?;
         let mut branches: Vec<Branch> = firsts.iter().flat_map(|run| after(run, &faults)).collect();
         if leg == 0 {
             branches.push(start(faults.iter().map(at_rest).collect()));
+            // The run without faults goes on to the horizon, which no other may come to.
+            for calm in firsts.into_iter().filter(|run| !run.judged.violations.is_empty()) {
+                Search::learn(calm, &mut corpus, &mut searched);
+            }
         }
         for some in branches.chunks(ROUND) {
             if pool.stop.load(Ordering::Relaxed) || self.first && !searched.found.is_empty() {
                 break;
             }
-            for tried in self.round(some, searched.runs, pool)? {
+            for tried in self.round(some, searched.runs, pool) {
+                let tried = tried.map_err(|aborted| aborted.after(&searched))?;
                 Search::learn(tried, &mut corpus, &mut searched);
             }
         }

@@ -191,13 +191,13 @@ impl Design {
         search.about(&finding.property, pool).map_err(|aborted| self.store_aborted(&aborted))
     }
 
-    /// Its own faults in a run as a search makes it, in which more rests than in one that explains.
-    pub(super) fn repeat(&self, seed: u64) -> Result<(), Failure> {
+    /// Whether a search gives up the run of its own faults, in which more rests than in one that
+    /// explains.
+    pub(super) fn gives_up(&self, seed: u64) -> Result<bool, Failure> {
         let case = Case { sets: Vec::new(), plan: drawn(&self.read(&[])?) };
         let warm = |sets: &[String]| self.warm(sets, seed);
         caught(self.reproduce.clone(), || {
-            Workbench::new(&warm).judge(&case);
-            Ok(())
+            Ok(Workbench::new(&warm).judge(&case).is_some_and(|run| run.given_up))
         })
     }
 
@@ -221,7 +221,7 @@ impl Design {
         let census =
             catch_unwind(AssertUnwindSafe(|| session.finish().census)).map_err(|cause| {
                 let panicked = Panicked::of(0, cause.as_ref());
-                self.store_aborted(&Aborted { seed, plan, is_unplanted: false, panicked })
+                self.store_aborted(&Aborted::of(seed, &plan, panicked))
             })?;
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
         // A finding has to name them: those of an interface that nobody has registered stay out.
@@ -252,7 +252,8 @@ impl Design {
             if let Some(leg) = told.filter(|leg| !leg.has_news(&searched)) {
                 searched.add(leg, Vec::new());
             } else {
-                let leg = self.leg(nth, how, pool)?;
+                let leg = self.leg(nth, how, pool);
+                let leg = leg.inspect_err(|_| self.rescue(&searched.breaking, pool.jobs))?;
                 searched.add(&Leg::of(&leg), leg.found);
                 searched.circling.extend(leg.circling);
                 searched.breaking.extend(leg.breaking);
@@ -315,6 +316,8 @@ impl Design {
             None => search.run(pool),
             Some(_) => search.sweep(nth, pool),
         };
-        searched.map_err(|aborted| self.store_aborted(&aborted))
+        searched
+            .inspect_err(|aborted| self.rescue(&aborted.breaking, pool.jobs))
+            .map_err(|aborted| self.store_aborted(&aborted))
     }
 }

@@ -17,7 +17,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 
 use self::design::{Design, LEG_RUNS, Manner};
-use self::store::Stored;
+use self::store::{GIVEN_UP, Stored, UNSHRUNK};
 use super::campaign::stopped_by_user;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, complain, quoted, replay_of};
@@ -223,7 +223,7 @@ impl FuzzArgs {
             let (counts, known) = (Leg::of(&leg), searched.found.len());
             searched.add(&counts, leg.found.clone());
             for found in &searched.found[known..] {
-                let Stored { path, claim, .. } = self.store(&design, found)?;
+                let Stored { path, claim, .. } = self.store(&design, found, &leg)?;
                 complain(&format!("{}: {claim}\n  {}", found.violation.property, replay_of(&path)));
             }
             self.keep_as_drawn(&design, &leg)?;
@@ -236,20 +236,30 @@ impl FuzzArgs {
     }
 
     /// What was found is stored whoever stopped the search.
-    fn store(&self, design: &Design, found: &Found) -> Result<Stored, Failure> {
+    fn store(&self, design: &Design, found: &Found, of: &Searched) -> Result<Stored, Failure> {
         let (property, claim) = (found.violation.property, &found.violation.claim);
         if !self.output.style.quiet {
             // Of a large design that takes minutes.
             complain(&format!("run {} breaks {property}; making its plan small", found.run));
         }
         let stored = design.store(found, &Pool::of(self.jobs));
-        stored.inspect_err(|_| complain(&format!("found, and not kept: {property}: {claim}")))
+        stored.inspect_err(|_| {
+            complain(&format!("found, and no small plan kept: {property}: {claim}"));
+            design.rescue(&of.breaking, self.jobs);
+        })
     }
 
     fn keep_as_drawn(&self, design: &Design, searched: &Searched) -> Outcome {
         let breaking = if self.keep_going { &searched.breaking[..] } else { &[] };
-        let circling = design.store_circling(&searched.circling)?;
-        let kept = [circling, design.store_breaking(breaking, &Pool::of(self.jobs))?];
+        let kept = if self.parts.merged.is_empty() {
+            let circling = design.store_circling(&searched.circling)?;
+            [circling, design.store_breaking(breaking, &Pool::of(self.jobs))?]
+        } else {
+            // A merge runs few legs again, and a folder with their plans would pass for all.
+            let elsewhere = |folder| format!("more plans lie in {folder}/ beside each shard");
+            [(0 < searched.given_up, GIVEN_UP), (!breaking.is_empty(), UNSHRUNK)]
+                .map(|(any, folder)| (any && design.plants.is_empty()).then(|| elsewhere(folder)))
+        };
         for kept in kept.iter().flatten().filter(|_| !self.output.style.quiet) {
             complain(kept);
         }
@@ -302,7 +312,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     }
     let searched = args.ci.or_tell(args.search(&design, &pool), &args.scenario, args.reproduce());
     let Some(searched) = searched? else { return Ok(()) };
-    let stored = searched.found.iter().map(|found| args.store(&design, found));
+    let stored = searched.found.iter().map(|found| args.store(&design, found, &searched));
     let stored = stored.collect::<Result<Vec<_>, _>>();
     let stored = args.ci.or_tell(stored, &args.scenario, args.reproduce())?;
     let has_all_runs = args.manner().runs <= searched.runs;
@@ -343,10 +353,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             args.output.print(&report::pretty(&json));
         }
     }
-    args.ci.or_tell(args.keep_as_drawn(&design, &searched), &args.scenario, args.reproduce())?;
-    if 0 < searched.given_up && !args.parts.merged.is_empty() && !args.output.style.quiet {
-        complain("runs that were given up lie in given-up/ where each shard was written");
-    }
+    let kept = args.keep_as_drawn(&design, &searched);
     if !searched.found.is_empty() {
         let scenario = design.read(&[])?;
         let told = searched.found.iter().zip(&stored).map(|of| told(&design, &scenario, of));
@@ -355,8 +362,9 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             complain(&format!("{}: {}\n  {}", one.name, one.claim, one.reproduce));
         }
         args.ci.tell(&told)?;
-        return Err(Failure::Status(1));
+        return kept.and(Err(Failure::Status(1)));
     }
+    args.ci.or_tell(kept, &args.scenario, args.reproduce())?;
     let but = doubt.map_or(String::new(), |why| format!(", but {why}"));
     let claim = format!("nothing found in {} runs{but}", searched.runs);
     let (name, file) = (design.reproduce.clone(), args.scenario.clone());
@@ -373,15 +381,19 @@ fn design_of(finding: &str, registry: &Registry) -> Result<Design, Failure> {
     Design::open((finding, SetArgs::default()), &[], registry.clone(), told)
 }
 
-/// Makes the run of a finding as the search made it; a failure if it does not come to its end.
-pub(super) fn repeat(file: &str, finding: &Finding, registry: &Registry) -> Outcome {
-    design_of(file, registry)?.repeat(finding.seed)
+/// Whether a search gives up the run of a finding; a failure if it panics there.
+pub(super) fn gives_up(
+    file: &str,
+    finding: &Finding,
+    registry: &Registry,
+) -> Result<bool, Failure> {
+    design_of(file, registry)?.gives_up(finding.seed)
 }
 
 /// What the faults of a finding do at other moments.
 pub(super) enum Moved {
-    /// Nothing broke; in so many runs a fault struck.
-    Held(u64),
+    /// Nothing broke; the runs as [`About`] counts them.
+    Held { held: u64, unseen: u64 },
     /// A property, and the command of a run in which they break it.
     Breaks { property: &'static str, reproduce: String },
 }
@@ -395,8 +407,10 @@ pub(super) fn at_other_moments(
     pool: &Pool<'_>,
 ) -> Result<Moved, Failure> {
     let design = design_of(file, registry)?;
-    let About { found, held } = design.about(finding, runs, pool)?;
-    let Some(Found { seed, plan, violation, .. }) = &found else { return Ok(Moved::Held(held)) };
+    let About { found, held, unseen } = design.about(finding, runs, pool)?;
+    let Some(Found { seed, plan, violation, .. }) = &found else {
+        return Ok(Moved::Held { held, unseen });
+    };
     let faults = format!("fault={}", written::list(&design.whole(plan)?, &design.words));
     let mut words = ["hadr", "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
     for set in design.set.sets.into_iter().chain([faults]) {

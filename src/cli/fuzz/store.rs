@@ -4,6 +4,7 @@
 //! Never here: what is simpler (`campaign::shrink`).
 //! Modelled on: Hypothesis' database; TigerBeetle's seeds, which carry their commit.
 
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use super::super::ci::RUNS_TO_ITS_END;
@@ -29,9 +30,9 @@ use crate::scenario::overlay::overlay;
 use crate::scenario::written;
 
 /// The folder among the findings for runs that were given up.
-const GIVEN_UP: &str = "given-up";
+pub(super) const GIVEN_UP: &str = "given-up";
 /// Likewise for violating runs as they were drawn.
-const UNSHRUNK: &str = "unshrunk";
+pub(super) const UNSHRUNK: &str = "unshrunk";
 
 const SMALLER: &str = "\nIt has fewer daemons than its design: to judge a mend by their number or \
                        place, remove `topology` here.";
@@ -103,8 +104,8 @@ impl Design {
         // Another way to break the same property is another file, and so is that of another design.
         let plan = written::list(&faults, &self.words);
         let way = format!("{} {:?} {seed} {sets:?} {plan}", self.file, self.plants);
-        let way = hash(way.as_bytes()) >> 40;
-        let path = self.folder.join(format!("{}-{way:06x}.toml", property.replace('/', "-")));
+        let way = hash(way.as_bytes()) >> 24; // thousands lie in one folder
+        let path = self.folder.join(format!("{}-{way:010x}.toml", property.replace('/', "-")));
         let is_smaller = case.sets.iter().any(|set| set.starts_with("topology."));
         let smaller = if is_smaller { SMALLER } else { "" };
         let about = format!(
@@ -136,7 +137,7 @@ impl Design {
 
     /// Writes the plan of a run that panicked, as it is: each trial of a smaller would complain.
     pub(super) fn store_aborted(&self, aborted: &Aborted) -> Failure {
-        let Aborted { seed, plan, is_unplanted, panicked } = aborted;
+        let Aborted { seed, plan, is_unplanted, panicked, .. } = aborted;
         let plants = if *is_unplanted { Vec::new() } else { self.plants.clone() };
         let design = Design { plants, ..self.clone() };
         let case = as_drawn(plan);
@@ -172,6 +173,13 @@ impl Design {
         let written = pool.run(all.len(), one).map_err(|panicked| self.failure(&panicked))?;
         written.into_iter().collect::<Outcome>()?;
         Ok(design.has_kept("violating runs as they were drawn", all.len()))
+    }
+
+    /// Keeps them when a search has failed: that failure is told, and no other.
+    pub(super) fn rescue(&self, all: &[Found], jobs: Option<NonZeroUsize>) {
+        if let Ok(Some(kept)) = self.store_breaking(all, &Pool::of(jobs)) {
+            complain(&kept);
+        }
     }
 
     /// With a folder for runs as they were drawn. Not under a plant: such a file lays a violation
@@ -222,13 +230,13 @@ impl Design {
             case.sets.push(horizon);
             (path, record) = run(case)?;
         }
-        finding.digests = [hex(record.digest), hex(record.history_digest)];
+        match again(found, &record) {
+            Some(_) => finding.digests = [record.digest, record.history_digest].map(hex),
+            None => complain(&format!("{}: the stored run does not show it", path.display())),
+        }
         // A smaller run has other times, and perhaps other services.
         let claim = again(found, &record).unwrap_or(&found.violation).claim.clone();
         self.write(case, &finding, [&doubted(&claim, coincidence), found_by])?;
-        if again(found, &record).is_none() {
-            complain(&format!("{}: the stored run does not show it", path.display()));
-        }
         Ok(Verified { path, claim, record })
     }
 

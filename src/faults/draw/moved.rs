@@ -6,15 +6,18 @@
 
 use super::Drawer;
 use crate::engine::time::SimDuration;
-use crate::faults::{End, Fault, Trigger, When};
+use crate::faults::{End, Fault, Trigger, When, Window};
 
-/// A step that has not come by then holds back no last act.
+/// A step that is so much later than it was expected holds back no last act.
 const AWAITED: SimDuration = SimDuration::from_secs(120);
 
 impl Drawer<'_> {
     /// The plan at another pace, as under other time-outs; or with some of its faults moved.
-    pub fn moved(&mut self, plan: &[Fault]) -> Vec<Fault> {
+    /// Unmoved, it has met the last of its steps `met_by` this time of the scenario's clock.
+    pub fn moved(&mut self, plan: &[Fault], met_by: SimDuration) -> Vec<Fault> {
         let pace = if self.below(2) == 0 { self.eighths() } else { 8 };
+        // A step may follow a fault, at its pace, or a timer of the design.
+        let met_by = met_by.max(met_by.scaled(pace, 8));
         let mut plan = plan.to_vec();
         for fault in &mut plan {
             let mut scaled = |span: SimDuration| {
@@ -22,9 +25,14 @@ impl Drawer<'_> {
                 SimDuration::from_micros(span.scaled(pace * own, 64).as_nanos().div_ceil(1_000))
             };
             shift(&mut fault.when, &mut scaled);
+            fault.when.window.before = overdue(&fault.when, met_by);
             match &mut fault.until {
                 End::After(span) => *span = scaled(*span),
-                End::On(when) => shift(when, &mut scaled),
+                End::On(when) => {
+                    shift(when, &mut scaled);
+                    // Where its step does not come, this is how long the fault lasts.
+                    when.window.before = when.window.before.or(overdue(when, met_by));
+                }
                 End::Never | End::Tolerated | End::Act => {}
             }
             if 1 < fault.when.trigger.count() && self.below(3) == 0 {
@@ -43,7 +51,13 @@ impl Drawer<'_> {
 }
 
 fn shift(when: &mut When, scaled: &mut impl FnMut(SimDuration) -> SimDuration) {
-    (when.window.since, when.after) = (scaled(when.window.since), scaled(when.after));
+    let Window { since, before } = when.window;
+    (when.window.since, when.after) = (scaled(since), scaled(when.after));
+    when.window.before = before.map(|end| when.window.since + scaled(end.saturating_sub(since)));
+}
+
+/// When nobody waits for a step any longer; `None`: it is no step.
+fn overdue(when: &When, met_by: SimDuration) -> Option<SimDuration> {
     let awaits = !matches!(when.trigger, Trigger::Clock | Trigger::OthersOver);
-    when.window.before = awaits.then_some(when.window.since + AWAITED);
+    awaits.then_some(when.window.since.max(met_by) + AWAITED)
 }
