@@ -10,7 +10,7 @@ use crate::engine::time::SimDuration;
 use crate::oracle::Verdict;
 use crate::runner::objectives::Asked;
 use crate::runner::record::Record;
-use crate::scenario::model::{Bound, ExpectedVerdict, Scenario, Statistic};
+use crate::scenario::model::{Bound, ExpectedVerdict, Scenario};
 
 /// What did not come out as the file says; empty: all did.
 pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
@@ -70,8 +70,7 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
     if expect.verdict.is_none() && !scenario.faults.is_empty() && records.iter().all(is_idle) {
         wrong.push("under no seed did a fault strike".to_string());
     }
-    let each = asked.unmeasured(records).filter(|one| one.statistic == Statistic::Each);
-    wrong.extend(each.map(|one| format!("{}: nothing was measured", one.text)));
+    wrong.extend(asked.left_open(records).iter().map(ToString::to_string));
     let own = (expect.verdict == Some(ExpectedVerdict::Passed)).then(|| Asked::by(scenario));
     for (violations, gaps) in own.iter().chain([&asked]).map(|asked| asked.of_sample(records)) {
         wrong.extend(violations.into_iter().map(|violation| violation.claim));

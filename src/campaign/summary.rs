@@ -117,6 +117,8 @@ pub struct ServiceSummary {
     pub rto: Spread<Rto>,
     /// Of the runs in which writes were acknowledged.
     pub rpo: Spread<Rpo>,
+    /// The same with the writes from after the fault: [`Loss::span`].
+    pub lost_span: Spread<Rpo>,
     /// In some run all that was ever written is gone.
     pub rpo_at_least: bool,
     /// Runs whose audit was not complete.
@@ -218,6 +220,10 @@ impl<T: Ord + Copy> Spread<T> {
 impl Rpo {
     fn of(loss: &Loss) -> Rpo {
         loss.rpo.map_or(Rpo::NotAudited, Rpo::Lost)
+    }
+
+    fn with_later(loss: &Loss) -> Rpo {
+        loss.rpo.map_or(Rpo::NotAudited, |_| Rpo::Lost(loss.span()))
     }
 }
 
@@ -330,6 +336,7 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
         },
         rto,
         rpo: Spread::of(losses().map(Rpo::of)),
+        lost_span: Spread::of(losses().map(Rpo::with_later)),
         rpo_at_least: losses().any(|loss| loss.rpo_at_least),
         rpo_censored: losses().filter(|loss| loss.rpo.is_none()).count() as u64,
         lost: interval::rare(lost, losses().filter(is_known).count() as u64),

@@ -9,7 +9,7 @@
 //! Never here: statistics (`measure::agreement`), the loop over seeds (`compare`).
 //! Modelled on: the calibration's records.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::compare::Comparison;
 use super::drill::{Drill, EXITED, Measured, nth, recorded};
@@ -112,16 +112,27 @@ pub fn same_clients(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
     Ok(())
 }
 
-/// Whether a scenario has those of whom a drill speaks.
+/// Whether a scenario has those of whom a drill speaks, and is watched for as long.
 ///
 /// # Errors
-/// Whom it lacks.
+/// What it lacks.
 pub fn can_show(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
     let outcomes = || drill.runs.iter().flat_map(|run| run.outcomes.keys());
     let has_outage = drill.runs.iter().any(|run| run.outage.is_some());
     let needs_clients = has_outage || outcomes().any(|name| name == "recovered" || name == "lost");
     if needs_clients && scenario.loads.is_empty() {
         return Err("it tells what clients saw, and the scenario has no [[workload]]".to_string());
+    }
+    let waited_in_vain = |run: &&Measured| {
+        let spans = run.outage.iter().chain(run.clients.values().flatten());
+        spans.chain(run.moments.values()).any(|span| *span == Seen::Never)
+    };
+    let watched = drill.runs.iter().filter(waited_in_vain).filter_map(|run| run.watched).min();
+    let horizon = scenario.run.horizon;
+    if let Some(watched) = watched.filter(|watched| horizon < *watched) {
+        return Err(format!(
+            "its \"never\" is of {watched} s, the scenario's of {horizon} s; lengthen run.horizon"
+        ));
     }
     let runs = |role: &str| scenario.topology.processes.iter().any(|one| one.role == role);
     let absent = outcomes().filter_map(|name| name.strip_prefix(EXITED)).find(|role| !runs(role));
@@ -183,10 +194,10 @@ fn row(
 
 /// The quickest client of every run, measured and simulated, then the next ones.
 fn clients<'a>(drill: &'a Drill, records: &'a [Record]) -> impl Iterator<Item = SpanRow> {
-    let first = drill.runs.iter().map(|run| &run.clients).find(|clients| !clients.is_empty());
-    let places = first.into_iter().flatten().flat_map(|(service, silences)| {
-        (0..silences.len()).map(move |place| (service, place, silences.len()))
-    });
+    let all = drill.runs.iter().flat_map(|run| &run.clients);
+    let counts = BTreeMap::from_iter(all.map(|(service, silences)| (service, silences.len())));
+    let places =
+        counts.into_iter().flat_map(|(service, of)| (0..of).map(move |place| (service, place, of)));
     places.filter_map(move |(service, place, of)| {
         let real = |run: &Measured| run.clients.get(service)?.get(place).copied();
         let here = records.iter().filter_map(|record| {

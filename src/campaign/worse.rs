@@ -229,6 +229,9 @@ fn slower(
         let claim = format!("{claim}, when {events} of {of} runs were not back");
         return (None, claim);
     }
+    if old.at.censored() && !now.at.censored() && old.upper.span() < now.lower.span() {
+        return (None, format!("{claim}: lengthen the baseline's run.horizon"));
+    }
     (Some(!old.upper.censored() && old.upper < now.lower), claim)
 }
 
@@ -237,10 +240,11 @@ fn seconds(span: SimDuration) -> String {
     format!("{}.{:03} s", ms / 1_000, ms % 1_000)
 }
 
-/// Both values of a quantile by which what is lost has become older.
+/// Both values of a quantile by which what is lost has become older, or that of a longer time.
 fn loses_older(old: &ServiceSummary, new: &ServiceSummary) -> Option<String> {
-    let levels = [("half", old.rpo.p50, new.rpo.p50), ("95 %", old.rpo.p95, new.rpo.p95)];
-    levels.into_iter().find_map(|(share, old, now)| {
+    let levels = [(&old.rpo, &new.rpo), (&old.lost_span, &new.lost_span)]
+        .map(|(old, new)| [("half", old.p50, new.p50), ("95 %", old.p95, new.p95)]);
+    levels.into_iter().flatten().find_map(|(share, old, now)| {
         let (old, now) = old.zip(now).filter(|(old, now)| old.upper < now.lower)?;
         let (Rpo::Lost(old), Rpo::Lost(now)) = (old.at, now.at) else { return None };
         Some(format!("{share} of the runs lose up to {}, {} before", seconds(now), seconds(old)))
@@ -252,8 +256,12 @@ fn loses_more(old: &ServiceSummary, new: &ServiceSummary) -> (Option<bool>, Stri
     if old.rpo.max.is_none() && new.rpo.max.is_none() {
         return (Some(false), "nothing is written".to_string());
     }
-    // Who lost all there was might have lost more.
-    if let Some(claim) = loses_older(old, new).filter(|_| !old.rpo_at_least) {
+    if let Some(claim) = loses_older(old, new) {
+        // Who lost all there was might have lost more.
+        if old.rpo_at_least && !is_commoner(&new.lost, &old.lost) {
+            let why = "in some runs the baseline lost all that was written: lengthen run.warm_up";
+            return (None, format!("{claim}, but {why}"));
+        }
         return (Some(true), claim);
     }
     let [unread_before, unread] = [old, new].map(|one| rare(one.rpo_censored, one.runs));
@@ -355,17 +363,21 @@ mod tests {
 
     #[test]
     fn who_loses_in_every_run_as_before_but_more_is_worse() {
-        let losing = |least_s: u64| {
+        let losing = |least_s: u64, later_s: u64| {
             let mut comparison = sample::comparison(40);
             for (nth, record) in (0..).zip(&mut comparison.records[1]) {
                 let loss = record.services[0].measure.loss.as_mut().expect("it writes");
                 (loss.lost_ops, loss.rpo) = (1, Some(SimDuration::from_secs(least_s + nth)));
-                loss.rpo_at_least = false;
+                (loss.rpo_at_least, loss.later) = (false, SimDuration::from_secs(later_s));
             }
             summarize(&comparison).cells.remove(1).services.remove(0)
         };
-        let worse = [0, 61, 3_600].map(|least_s| loses_more(&losing(60), &losing(least_s)).0);
+        let worse = [0, 61, 3_600].map(|least_s| loses_more(&losing(60, 0), &losing(least_s, 0)).0);
         assert_eq!(worse, [Some(false), Some(false), Some(true)]);
+        assert_eq!(loses_more(&losing(60, 0), &losing(60, 600)).0, Some(true), "after the fault");
+        let lost_all = ServiceSummary { rpo_at_least: true, ..losing(60, 0) };
+        let worse = [60, 3_600].map(|least_s| loses_more(&lost_all, &losing(least_s, 0)).0);
+        assert_eq!(worse, [Some(false), None]);
     }
 
     #[test]
@@ -395,6 +407,9 @@ mod tests {
         let worse =
             |never| slower(&lasting(7, 6), &lasting(7, never), Level::P95, |one| one.rto.p95).0;
         assert_eq!([7, 60].map(worse), [Some(false), Some(true)]);
+        // Nor one that was not watched for as long as the other takes.
+        let worse = |s| slower(&lasting(90, 60), &lasting(s, 0), Level::P95, |one| one.rto.p95).0;
+        assert_eq!([60, 300].map(worse), [Some(false), None]);
     }
 
     #[test]

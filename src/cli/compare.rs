@@ -279,6 +279,7 @@ impl CompareArgs {
             let message = "no architecture: at least one file needs a [topology]";
             return Err(Failure::BadInput(message.to_string()));
         }
+        super::compare_gate::measured_alike(&self.fail_if_worse, &designs)?;
         let (mut cells, mut scenarios, mut commands) = (Vec::new(), Vec::new(), Vec::new());
         let mut add = |design: &Design, struck: (&str, Option<SimDuration>), scenario| {
             let scenario: Result<Scenario, String> = scenario;

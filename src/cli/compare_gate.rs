@@ -9,13 +9,29 @@ use super::common::complain;
 use super::compare::{BASELINE, CompareArgs, Design};
 use super::{Failure, Outcome, lines};
 use crate::campaign::summary::Summary;
-use crate::campaign::worse::{self, Judgement};
+use crate::campaign::worse::{self, Criterion, Judgement};
 use crate::engine::digest::hash;
 use crate::report::run_json::hex;
 use crate::report::told::Told;
 use crate::scenario::Vocabulary;
 
 const STOPPED: &str = "not decided: it was stopped";
+
+/// Refuses to hold an RTO against that of a baseline, the first design, whose clients notice more.
+pub(super) fn measured_alike(criteria: &[Criterion], designs: &[Design]) -> Outcome {
+    let of_rto = criteria.iter().any(|one| !matches!(one, Criterion::Rpo | Criterion::SplitBrain));
+    let noticeable = |design: &Design| design.scenario.run.noticeable;
+    let before = noticeable(&designs[0]);
+    let Some(design) = designs.iter().find(|one| of_rto && before < noticeable(one)) else {
+        return Ok(());
+    };
+    Err(Failure::BadInput(format!(
+        "{}: run.noticeable is {} s, which hides outages that count for the baseline; expected at \
+         most its {before} s (--set does not reach the baseline)",
+        design.file,
+        noticeable(design)
+    )))
+}
 
 /// Whether a design does worse than the baseline, or was not seen long enough to tell.
 pub(super) fn judge(

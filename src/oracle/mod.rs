@@ -78,6 +78,15 @@ pub const PROPERTIES: [Property; 28] = [
     copies::PROPERTY,
 ];
 
+/// Those that can break only when all faults have healed.
+pub const AFTER_HEALING: [Property; 5] = [
+    process::rejoins::PROPERTY,
+    process::restarts::PROPERTY,
+    role::belief::PROPERTY,
+    role::calm::PROPERTY,
+    service::returns::PROPERTY,
+];
+
 /// What the dense names of a history mean, for people.
 #[derive(Clone, Debug, Default)]
 pub struct Names {

@@ -59,10 +59,10 @@ impl Asked {
         self.held(self.objectives.iter(), records, Of::Design)
     }
 
-    /// The bounds of which none of these runs has measured anything.
-    pub fn unmeasured(&self, records: &[Record]) -> impl Iterator<Item = &Objective> {
-        let is_unseen = |one| records.iter().all(|run| value(run, one, &self.service).is_none());
-        self.objectives.iter().filter(move |one| is_unseen(one))
+    /// Bounds on each run that none of these has measured, or that one may have missed unseen.
+    pub fn left_open(&self, records: &[Record]) -> Vec<Gap> {
+        let each = self.objectives.iter().filter(|one| one.statistic == Statistic::Each);
+        self.held(each, records, Of::Sample).1
     }
 
     fn held<'a>(

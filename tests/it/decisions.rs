@@ -35,6 +35,8 @@ fn a_gate_judges_the_change_by_its_objectives_and_under_every_disaster() {
     assert_eq!(status(&missed, &plain, "rto_p50"), 0, "what the baseline misses is over");
     assert_eq!(status(&plain, &missed, "rto_p99"), 1, "missed, though the gate is open");
     assert_eq!(status(&struck, &struck, "rto_p50"), 2, "the disaster would not strike");
+    let lenient = folder.file("lenient.toml", "include = 'plain.toml'\nrun.noticeable = '20s'");
+    assert_eq!(status(&plain, &lenient, "rto_p50"), 2, "nobody would notice its outage");
 }
 
 #[test]

@@ -77,6 +77,9 @@ fn a_run_that_never_heals_does_not_speak_for_a_mend() {
     let text = finding(&ensemble(3, ""), kill, "service/returns-after-heal");
     let (told, ..) = outcome(&["replay", &folder.file("a.toml", &text), "--runs=16"]);
     assert!(told.contains("was not seen to at") && !told.contains("16 of 16"), "{told}");
+    let at_any_pace =
+        folder.file("a.toml", &text.replace("'10m'", "'9h'").replace("zk-majority", "zk1"));
+    assert_eq!(outcome(&["replay", &at_any_pace, "--runs=2"]).2, 3);
 }
 
 /// This bug needs no fault.

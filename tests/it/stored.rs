@@ -57,6 +57,16 @@ fn bounds_do_not_hold_of_what_never_ended_or_never_began() {
 }
 
 #[test]
+fn a_bound_on_each_run_does_not_hold_of_what_nobody_could_see() {
+    let folder = Folder::new();
+    let expect = "[expect]\nseeds = 1\nverdict = 'any'\n\
+                  measures = { unavailable = '< 9h', lost_acked = 0 }";
+    let text = format!("{ENSEMBLE}{WRITER}{KILL}until = 'never'\n{expect}");
+    let (text, told, status) = outcome(&["replay", &folder.file("a.toml", &text)]);
+    assert!(status == 1 && text.contains("; and 1 more"), "{text}{told}");
+}
+
+#[test]
 fn a_folder_may_have_parts_of_scenarios_if_somebody_includes_them() {
     let folder = Folder::new();
     folder.file("writer.toml", WRITER);

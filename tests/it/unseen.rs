@@ -29,12 +29,22 @@ fn a_drill_is_not_confirmed_by_what_was_not_seen() {
         (r#"{"clients_s": {"hdfs-meta-write": ["never"]}}"#, dead, 0, "agrees"),
         (r#"{"clients_s": {"hdfs-meta-write": [55]}}"#, dead, 1, "never"),
         (r#"{"outage_s": "never"}"#, dead, 0, "agrees"),
+        (r#"{"outage_s": "never", "watched_s": 7200}"#, dead, 2, "lengthen run.horizon"),
         (r#"{"outage_s": "never"}"#, "workload=[]", 2, "no [[workload]]"),
         (r#"{"outcomes": {"exited/zkfc": false}}"#, dead, 2, "has no zkfc"),
     ] {
         let (text, ended) = validate(&format!("{SMALL}{KILL}"), line, &[set]);
         assert!(ended == status && text.contains(says), "{line}: {ended}: {text}");
     }
+}
+
+#[test]
+fn a_service_that_the_first_line_does_not_tell_of_is_compared_too() {
+    let reader = "[[workload]]\nservice = 'hdfs-meta-read'\nclients = 1\nrate = '1/s'\n";
+    let lines =
+        ["read", "write"].map(|of| format!(r#"{{"clients_s": {{"hdfs-meta-{of}": [9]}}}}"#));
+    let (text, _) = validate(&format!("{SMALL}{KILL}{reader}"), &lines.join("\n"), &[]);
+    assert!(text.contains("hdfs-meta-write, client 1 of 1"), "{text}");
 }
 
 #[test]

@@ -9,6 +9,7 @@ use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
 use crate::faults::draw::Drawer;
 use crate::faults::{End, Trigger};
+use crate::oracle::AFTER_HEALING;
 use crate::oracle::sometimes::HEALED;
 
 /// Branches that are carried out together.
@@ -26,15 +27,14 @@ pub struct About {
 }
 
 impl Search<'_> {
-    /// Moves a known plan until it breaks this property. Under each seed it also stays as it is.
+    /// Moves a known plan until it breaks this property. A branch ends with it as it is.
     ///
     /// # Errors
     /// A run that panicked.
     pub fn about(&self, property: &str, pool: &Pool<'_>) -> Result<About, Aborted> {
         let own = Branch { seed: self.root, plan: Vec::new(), futures: self.known.clone() };
-        let own = self.explore(&own)?;
-        let is_to_heal = own.iter().all(heals);
-        let met_by = own.iter().filter_map(met_by).max().unwrap_or_default();
+        let is_to_heal = AFTER_HEALING.iter().any(|one| one.name == property);
+        let met_by = self.explore(&own)?.iter().filter_map(met_by).max().unwrap_or_default();
         let branch = |nth: u64| {
             let mut draws = Drawer::new(self.palette, self.root, nth);
             let futures = (0..FUTURES.min(self.runs - nth * FUTURES)).map(|future| {

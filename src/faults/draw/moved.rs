@@ -16,8 +16,6 @@ impl Drawer<'_> {
     /// Unmoved, it has met the last of its steps `met_by` this time of the scenario's clock.
     pub fn moved(&mut self, plan: &[Fault], met_by: SimDuration) -> Vec<Fault> {
         let pace = if self.below(2) == 0 { self.eighths() } else { 8 };
-        // A step may follow a fault, at its pace, or a timer of the design.
-        let met_by = met_by.max(met_by.scaled(pace, 8));
         let mut plan = plan.to_vec();
         for fault in &mut plan {
             let mut scaled = |span: SimDuration| {
@@ -25,19 +23,24 @@ impl Drawer<'_> {
                 SimDuration::from_micros(span.scaled(pace * own, 64).as_nanos().div_ceil(1_000))
             };
             shift(&mut fault.when, &mut scaled);
-            fault.when.window.before = overdue(&fault.when, met_by);
             match &mut fault.until {
                 End::After(span) => *span = scaled(*span),
-                End::On(when) => {
-                    shift(when, &mut scaled);
-                    // Where its step does not come, this is how long the fault lasts.
-                    when.window.before = when.window.before.or(overdue(when, met_by));
-                }
+                End::On(when) => shift(when, &mut scaled),
                 End::Never | End::Tolerated | End::Act => {}
             }
             if 1 < fault.when.trigger.count() && self.below(3) == 0 {
                 let nth = self.nth(fault.when.trigger.count().into());
                 fault.when.trigger = fault.when.trigger.clone().nth(nth);
+            }
+        }
+        // A step may follow a timer of the design or a fault, one that has missed its moment too.
+        let due = plan.iter().map(|fault| fault.when.window.since + fault.when.after);
+        let met_by = due.fold(met_by.max(met_by.scaled(pace, 8)), Ord::max);
+        for fault in &mut plan {
+            fault.when.window.before = overdue(&fault.when, met_by);
+            if let End::On(when) = &mut fault.until {
+                // Where its step does not come, this is how long the fault lasts.
+                when.window.before = when.window.before.or(overdue(when, met_by));
             }
         }
         plan
