@@ -82,6 +82,15 @@ fn a_run_that_never_heals_does_not_speak_for_a_mend() {
     assert_eq!(outcome(&["replay", &at_any_pace, "--runs=2"]).2, 3);
 }
 
+#[test]
+fn a_finding_without_faults_can_be_seen_to_be_mended() {
+    let folder = Folder::new();
+    let text = finding(&ensemble(3, ""), "", "service/returns-after-heal")
+        .replace("until = 'never',", "until = 'never', give_up = '0s', name = 'looked after',");
+    let (told, _, status) = outcome(&["replay", &folder.file("a.toml", &text), "--runs=4"]);
+    assert!(status == 0 && told.contains("4 of 4"), "{told}");
+}
+
 /// This bug needs no fault.
 #[test]
 fn a_sweep_judges_its_run_without_faults() {

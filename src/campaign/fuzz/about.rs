@@ -4,10 +4,10 @@
 //! Never here: new faults, which would find what else is wrong with a design.
 //! Modelled on: Hypothesis, which tries the neighbours of a stored example.
 
-use super::{Aborted, Branch, FUTURES, Fate, Found, Search, Tried};
+use super::{Aborted, Branch, FUTURES, Fate, Found, Search, Tried, caught};
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
-use crate::faults::draw::Drawer;
+use crate::faults::draw::{Drawer, looked_after};
 use crate::faults::{End, Trigger};
 use crate::oracle::AFTER_HEALING;
 use crate::oracle::sometimes::HEALED;
@@ -48,7 +48,15 @@ impl Search<'_> {
         let mut about = About::default();
         let mut all = (0..self.runs.div_ceil(FUTURES)).map(branch).peekable();
         while all.peek().is_some() {
-            for tried in self.round(&Vec::from_iter(all.by_ref().take(ROUND)), run, pool) {
+            let branches = Vec::from_iter(all.by_ref().take(ROUND));
+            let round = if self.known.iter().all(Vec::is_empty) {
+                let runs = branches.iter().map(|branch| branch.futures.len()).sum();
+                let calm = |nth| self.without_faults(self.root.wrapping_add(run + nth as u64));
+                pool.run(runs, calm).expect("each catches its panic")
+            } else {
+                self.round(&branches, run, pool)
+            };
+            for tried in round {
                 let tried = tried?;
                 (run, events) = (run + 1, events + tried.judged.events);
                 let judged = &tried.judged;
@@ -70,6 +78,16 @@ impl Search<'_> {
             }
         }
         Ok(about)
+    }
+
+    /// Only the seed can be another. In a branch such a run would wait for a fault, and never heal.
+    fn without_faults(&self, seed: u64) -> Result<Tried, Aborted> {
+        caught(seed, &[], || {
+            let mut run = (self.warm)(seed);
+            run.add_faults(&[looked_after()]);
+            let zero = run.now();
+            Tried { seed, plan: Vec::new(), zero, judged: run.judge(), is_excused: false }
+        })
     }
 }
 
