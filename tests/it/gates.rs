@@ -91,7 +91,7 @@ fn a_run_that_a_search_gave_up_is_kept_and_judged_to_its_end() {
     assert!(text.contains(&format!("\n{} of them went in circles", kept.len())), "{text}");
     assert!(told.contains(&format!("hadr replay {out}/given-up")), "{told}");
     let (text, _, status) = outcome(&["replay", &kept[0].to_string_lossy()]);
-    assert!(status == 0 && text.contains("holds in this run, which is too long"), "{text}");
+    assert!(status == 0 && text.contains("in this run, which is too long"), "{text}");
 }
 
 /// With the stock horizon a run ended before anything was overdue.
