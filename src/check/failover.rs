@@ -4,7 +4,7 @@
 //! Never here: fencing; timers.
 //! Modelled on: Hadoop `ZKFailoverController.doRun`, `NameNode.transitionToActive`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Family;
 use super::cuts::{met, to_elect};
@@ -145,7 +145,7 @@ fn two_locks(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> 
 
 /// Whether another NameNode is promoted when the process of the active dies.
 pub(super) fn works(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
-    let has_locks = unreadable(design).is_none() && !voters::stand_alone(design);
+    let has_locks = unreadable(design, service).is_none() && !voters::stand_alone(design);
     let has_successor = 1 < service.namenodes.len();
     service.automatic && has_successor && has_locks && fencing::succeeds(design, service)
 }
@@ -159,9 +159,22 @@ pub(super) fn outlives_a_host(design: &Design<'_>, service: &Nameservice<'_>) ->
         })
 }
 
+/// The list of servers that each controller reads: that with the longest suffix.
+fn lists<'a>(design: &Design<'a>, service: &Nameservice<'_>) -> Vec<Option<&'a Said>> {
+    let said = design.all_of(QUORUM).filter(|said| !said.value.is_empty());
+    let said = BTreeMap::from_iter(said.map(|said| (said.key.as_str(), said)));
+    let of_all = service.suffixed(QUORUM);
+    let own = service.namenodes.iter().map(|namenode| format!("{of_all}.{}", namenode.name));
+    own.map(|own| [&own, &of_all, QUORUM].iter().find_map(|key| said.get(key).copied())).collect()
+}
+
+fn unreadable<'a>(design: &Design<'a>, service: &Nameservice<'_>) -> Option<&'a Said> {
+    lists(design, service).into_iter().flatten().find(|list| is_unreadable(list))
+}
+
 /// A list of servers of which none can be read: only commas part it.
-fn unreadable<'a>(design: &Design<'a>) -> Option<&'a Said> {
-    design.first_of(&[QUORUM]).filter(|said| said.value.split(',').all(is_run_together))
+fn is_unreadable(list: &Said) -> bool {
+    list.value.split(',').all(is_run_together)
 }
 
 fn is_run_together(part: &str) -> bool {
@@ -237,15 +250,15 @@ pub(super) fn promotions(design: &Design<'_>) -> Vec<String> {
 }
 
 fn unreachable_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
-    let said = unreadable(design)?;
+    let said = unreadable(design, service)?;
     if !service.automatic {
         return None;
     }
     let parted =
         said.value.split(|c: char| c == ',' || parts_nothing(c)).filter(|one| !one.is_empty());
     let finding = Finding::about(&QUORUM_UNREADABLE, Some(said)).says(
-        "The whole text is taken for the name of one host. No failover controller starts, and no \
-         NameNode becomes active.",
+        "The whole text is taken for the name of one host. No failover controller starts with it, \
+         and no NameNode becomes active without one.",
         format!("{} = {}", said.name, parted.collect::<Vec<_>>().join(",")),
     );
     Some(finding.shown_by(without_controllers(service)))
@@ -255,18 +268,23 @@ fn unreachable_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<
 fn unnamed_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let beside =
         design.first_of(&["fs.defaultFS"]).filter(|_| design.origin == Origin::Upstream)?;
-    let is_its = |said: &Said| said.key == QUORUM;
-    let is_named = design.all_of(QUORUM).any(is_its)
-        || design.first_of(&[&service.suffixed(QUORUM)]).is_some();
-    if !service.automatic || is_named {
-        return None;
-    }
+    let lists = lists(design, service);
+    let lacking = lists.iter().position(Option::is_none).filter(|_| service.automatic)?;
+    let consequence = match lists.iter().any(Option::is_some) {
+        // A file that says whose it is need not tell of the others.
+        true if design.first_of(&["dfs.ha.namenode.id"]).is_some() => return None,
+        true => format!(
+            "There is no such list for {0}. Its controller does not start, and {0} never takes \
+             over.",
+            service.namenodes[lacking].name
+        ),
+        false => "There is no such list, and controllers do not read zoo.cfg. None starts, and no \
+                  NameNode becomes active."
+            .to_string(),
+    };
     let servers: Vec<&str> = service.servers.iter().map(|one| design.host(one)).collect();
-    let finding = Finding::missing(&QUORUM_UNREADABLE, Some(beside)).says(
-        "There is no such list, and controllers do not read zoo.cfg. None starts, and no NameNode \
-         becomes active.",
-        format!("{QUORUM} = {}:2181", servers.join(":2181,")),
-    );
+    let finding = Finding::missing(&QUORUM_UNREADABLE, Some(beside))
+        .says(consequence, format!("{QUORUM} = {}:2181", servers.join(":2181,")));
     Some(finding.shown_by(without_controllers(service)))
 }
 
@@ -338,7 +356,7 @@ pub(super) fn all_servers() -> Vec<String> {
 
 /// Hosts of the quorum string that run no server, where the servers are known.
 fn strangers(design: &Design<'_>) -> Option<Finding> {
-    let quorum = design.first_of(&[QUORUM]).filter(|_| unreadable(design).is_none())?;
+    let quorum = design.first_of(&[QUORUM]).filter(|list| !is_unreadable(list))?;
     design.all_of("server").next()?;
     let hosts: Vec<&str> = design.of_role("zookeeper").map(|server| design.host(server)).collect();
     let listed = design.all_of("server").map(|said| host_and_port(&said.value).0);

@@ -139,11 +139,19 @@ fn unread(design: &Design<'_>) -> Vec<Finding> {
     let lines = rows.flat_map(|(family, row)| {
         // Its numbers have no sign.
         let mysql_takes = move |text: &str| family == "mysql" && text.parse::<u64>().is_ok();
-        let is_taken = move |text: &str| row.upstream_takes(text) || mysql_takes(text);
-        design.all_of(row.name()).filter(move |said| !is_taken(&said.value))
+        let is_hadoops_span =
+            family == "hadoop" && row.is_span() && !row.name().starts_with("hadr.");
+        let is_taken = move |text: &str| {
+            let text = &text.to_lowercase();
+            let is_ours_alone =
+                is_hadoops_span && row.check(text).is_ok() && !is_time_duration(text);
+            text.is_empty() || row.upstream_takes(text) && !is_ours_alone || mysql_takes(text)
+        };
+        let unread = design.all_of(row.name()).filter(move |said| !is_taken(&said.value));
+        unread.map(|said| (&said.at, (said, row.upstream_takes("1s"))))
     });
     let is_as_tried = design.nameservices().iter().any(|one| one.automatic && one.filer.is_none());
-    let finding = |said: &Said| {
+    let finding = |(said, has_unit): (&Said, bool)| {
         let ended = ended_by(&said.key).filter(|_| is_as_tried);
         let consequence = match ended {
             Some((_, who)) => format!("The {who} do not start: NumberFormatException."),
@@ -151,11 +159,21 @@ fn unread(design: &Design<'_>) -> Vec<Finding> {
                      in the failover that needs it."
                 .to_string(),
         };
-        let instead = format!("{} = a whole number below 2147483648, without a unit", said.name);
+        let instead = match has_unit {
+            true => format!("{} = a whole number with ms, s, m, h or d right behind it", said.name),
+            false => format!("{} = a whole number below 2147483648, without a unit", said.name),
+        };
         let drill = ended.and_then(|ended| not_started(design, ended));
         Finding { drill, ..Finding::about(&NO_NUMBER, Some(said)).says(consequence, instead) }
     };
-    lines.map(finding).collect()
+    // One name may begin with another: each line is told once.
+    BTreeMap::from_iter(lines).into_values().map(finding).collect()
+}
+
+/// `Configuration.getTimeDuration` takes no fraction, no blank and no `min`, as scenarios do.
+fn is_time_duration(text: &str) -> bool {
+    let unit = text.trim_start_matches(|c: char| c.is_ascii_digit());
+    ["", "ns", "us", "ms", "s", "m", "h", "d"].contains(&unit)
 }
 
 /// A fault stands for the line: the daemons of a role go down, and do not come up.

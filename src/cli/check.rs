@@ -55,6 +55,7 @@ Exit status:
   0    nothing lethal was found
   1    something lethal was found
   2    bad usage or bad input
+  3    inconclusive: no rule objects, but the models cannot build the design
   101  our own bug: a finding whose scenario does not show it";
 
 /// Say what a configuration will do one day, and what to write instead

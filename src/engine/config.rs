@@ -80,7 +80,7 @@ pub struct KeySpec<T: 'static> {
     pub zero: Zero,
     /// Stock value per profile; the last row whose profile matches, else the last row.
     pub defaults: &'static [(Profile, T)],
-    /// A sensible range for sweeps, both ends included.
+    /// A sensible range for sweeps, both ends included; without a 0 that stands for more than 1.
     pub sweep: (T, T),
     /// What it means, in a line.
     pub meaning: &'static str,
@@ -371,6 +371,10 @@ pub trait Key: Sync {
     fn check(&self, text: &str) -> Result<(), String>;
     /// Whether upstream, too, can read such a value: here every span may have a unit.
     fn upstream_takes(&self, text: &str) -> bool;
+    /// Whether its value is a span of time.
+    fn is_span(&self) -> bool {
+        self.expected() == SimDuration::EXPECTED
+    }
 }
 
 impl<T: Value> KeySpec<T> {

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr::check::{Design, Finding, Origin, check};
+use hadr::check::{Design, Finding, Origin, Severity, check};
 use hadr::scenario::Vocabulary;
 use hadr::scenario::import::{Files as Paths, Imported, import};
 use hadr::systems::Registry;
@@ -55,6 +55,10 @@ const NS2: &[&str] = &[
 /// The sound cluster with lines over it: `!key` takes one away, `NS2` stands for a second
 /// nameservice, `host /site/rack` says where one stands.
 pub(crate) fn import_lines(changes: &[&str], words: &Vocabulary) -> Imported {
+    try_lines(changes, words).unwrap_or_else(|why| panic!("{changes:?}: {why}"))
+}
+
+fn try_lines(changes: &[&str], words: &Vocabulary) -> Result<Imported, String> {
     let mut keys: BTreeMap<&str, &str> = BTreeMap::new();
     let mut hosts = String::new();
     let over =
@@ -83,7 +87,7 @@ pub(crate) fn import_lines(changes: &[&str], words: &Vocabulary) -> Imported {
         hosts: Some("hosts".to_string()),
         ..Paths::default()
     };
-    import(&paths, &Files::of(&files), words).unwrap_or_else(|why| panic!("{changes:?}: {why}"))
+    import(&paths, &Files::of(&files), words).map_err(|why| why.to_string())
 }
 
 fn findings(changes: &[&str], words: &Vocabulary) -> Vec<Finding> {
@@ -97,6 +101,10 @@ fn findings(changes: &[&str], words: &Vocabulary) -> Vec<Finding> {
 /// Changes, the rule that speaks of them, what it says, and (after a `!`) what it does not say.
 const FOUND: &[(&[&str], &str, &[&str])] = &[
     // One danger, spelt otherwise.
+    (&["10.0.0.1 h1", "10.0.0.1 h2"], "places/one-host", &["h1"]),
+    (&["dfs.ha.automatic-failover.enabled.ns1 = yes"], "failover/manual", &[]),
+    (&["dfs.ha.tail-edits.period = 1.5s"], "keys/not-a-number", &["!without a unit"]),
+    (&["NS2", "ha.zookeeper.quorum.ns2 = z1;z2;z3"], "failover/zookeeper-unreachable", &["ns2 ="]),
     (&["ipc.client.rpc-timeout.ms = 0"], "stock/clients-wait", &["a quarter of an hour"]),
     (
         &["dfs.ha.fencing.methods = org.apache.hadoop.ha.SshFenceByTcpPort"],
@@ -456,4 +464,41 @@ fn each_line_is_answered_with_advice_that_may_be_followed() {
         }
     }
     assert!(wrong.is_empty(), "{wrong}");
+}
+
+/// The table is written by Hadoop's and ZooKeeper's own classes.
+#[test]
+fn what_upstream_cannot_read_is_refused_or_lethal_and_nothing_else() {
+    let words = Vocabulary::of(&Registry::builtin());
+    let table = include_str!("../data/parsers/lines.tsv").replace("\"\"", "");
+    let rows = Vec::from_iter(table.lines().skip(1).map(|row| Vec::from_iter(row.split('\t'))));
+    let differs = |row: &&Vec<&str>| {
+        let changes = [&rows[0][1..], &row[1..]].concat();
+        let passes = try_lines(&changes, &words).is_ok()
+            && findings(&changes, &words).iter().all(|one| one.rule.severity != Severity::Lethal);
+        passes != (row[0] == "read")
+    };
+    let wrong = Vec::from_iter(rows.iter().filter(differs));
+    assert!(wrong.is_empty() && 100 < rows.len(), "{wrong:#?}");
+}
+
+#[test]
+fn what_is_shared_by_a_slip_or_not_shared_is_told() {
+    let words = Vocabulary::of(&Registry::builtin());
+    let copied = "dfs.namenode.shared.edits.dir.ns1 = qjournal://j1:8485;j2:8485;j3:8485/ns2";
+    assert!(try_lines(&["NS2", copied], &words).is_err_and(|why| why.contains("journal already")));
+    let is_noted = |list| import_lines(&[list], &words).notes.concat().contains("shares no server");
+    assert!(is_noted("ha.zookeeper.quorum.ns1.nn2 = y1:2181"));
+    assert!(!is_noted("ha.zookeeper.quorum.ns1.nn2 = z2:2181"));
+}
+
+#[test]
+fn an_included_file_may_be_one_property() {
+    let files = Files::of(&[
+        ("a.xml", "<configuration><xi:include href='b.xml'/></configuration>"),
+        ("b.xml", "<property name='fs.defaultFS' value='hdfs://far'/>"),
+    ]);
+    let paths = Paths { core_site: vec!["a.xml".to_string()], ..Paths::default() };
+    let imported = import(&paths, &files, &Vocabulary::of(&Registry::builtin()));
+    assert!(imported.is_ok_and(|imported| imported.toml.contains("far")));
 }

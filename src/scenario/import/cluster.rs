@@ -11,7 +11,7 @@ use super::hosts::{HostTable, NAMES_MAX};
 use super::resources::{Resources, Set};
 use super::secrets::repeated;
 use super::zoo::Server;
-use super::{host_and_port, same_host, slips};
+use super::{addresses, host_and_port, same_host, slips};
 
 /// A process on a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -212,6 +212,7 @@ impl Deriver<'_> {
         }
         let ids = self.served_here(ids)?;
         self.own_ids()?;
+        slips::journals_differ(self.keys, ids.iter().map(|(group, _)| group.as_str()))?;
         let mut taken: BTreeSet<String> = BTreeSet::new();
         for (group, ids) in &ids {
             for id in ids {
@@ -394,15 +395,18 @@ impl Deriver<'_> {
             }
         }
         let provider = format!("dfs.client.failover.proxy.provider.{group}");
-        let is_modelled = |set: &&Set| PROVIDERS.iter().any(|class| set.value.ends_with(class));
-        if let Some(set) = self.keys.set.get(&provider).filter(|set| !is_modelled(set)) {
-            self.note(set.place, &format!("{provider}: not modelled; {} stands in", PROVIDERS[0]));
-        }
-        if self.keys.place(&provider).is_none() {
-            let place = self.place("dfs.nameservices");
-            let note =
-                format!("no {provider}: clients of these files do not know how to fail over");
-            self.note(place, &note);
+        let is_modelled = |set: &Set| PROVIDERS.iter().any(|class| set.value.ends_with(class));
+        match self.keys.set.get(&provider) {
+            Some(set) if is_modelled(set) => addresses::has_no_port(self.keys, group)?,
+            Some(set) => {
+                let note = format!("{provider}: not modelled; {} stands in", PROVIDERS[0]);
+                self.note(set.place, &note);
+            }
+            None => {
+                let note =
+                    format!("no {provider}: clients of these files do not know how to fail over");
+                self.note(self.place("dfs.nameservices"), &note);
+            }
         }
         if !automatic {
             let renamed = self.cluster.renamed.get(&(group.to_string(), ids[0].clone()));
@@ -414,6 +418,11 @@ impl Deriver<'_> {
             Some(shared) => self.shared_edits(group, &shared)?,
             None => self.stand_ins(JOURNALNODE, "unknown-jn"),
         }
+        let has_controller = automatic && !self.cluster.client_only;
+        for id in ids {
+            addresses::are_readable(self.keys, [group, id], has_controller)?;
+        }
+        self.cluster.notes.extend(slips::lists_apart(self.keys, group, ids));
         slips::all_share_edits(self.keys, group, ids)?;
         self.one_journal(group, ids)?;
         Ok(automatic)
@@ -515,6 +524,7 @@ impl Deriver<'_> {
             return Err(Wrong::at(Place::default(), "no NameNode in these files")
                 .hint("looked for dfs.nameservices, dfs.namenode.rpc-address and fs.defaultFS"));
         };
+        slips::is_no_nameservice(self.keys, host_and_port(address).0)?;
         let host = self.host_of(address, "fs.defaultFS")?;
         self.run(&host, Run::of(NAMENODE));
         let secondary = self.keys.take("dfs.namenode.secondary.http-address");

@@ -11,7 +11,7 @@ use super::cluster::{Deriver, Run, STAND_INS, ZOOKEEPER};
 use super::same_host;
 use super::zoo::Server;
 
-const QUORUM: &str = "ha.zookeeper.quorum";
+pub(super) const QUORUM: &str = "ha.zookeeper.quorum";
 
 /// The hosts under one key.
 #[derive(Default)]
@@ -105,7 +105,8 @@ impl Deriver<'_> {
         for group in self.cluster.groups.clone() {
             let is_own = |key: &&String| {
                 let suffix = key.strip_prefix(QUORUM).and_then(|rest| rest.split('.').nth(1));
-                suffix.is_some() && suffix == group.as_deref()
+                let is_said = !self.keys.set[*key].value.is_empty();
+                is_said && suffix.is_some() && suffix == group.as_deref()
             };
             let key = self.keys.set.keys().find(is_own).map_or(QUORUM, |key| key).to_string();
             if let Some(list) = lists.iter_mut().find(|list| list.key == key) {

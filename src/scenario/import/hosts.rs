@@ -44,8 +44,12 @@ impl HostTable {
                     table.places.insert(host.to_ascii_lowercase(), at);
                 }
                 [address, name, others @ ..] => {
+                    // An address may have several lines; these addresses are no one host's.
+                    let is_anybodys = address.starts_with("127.") || *address == "::1";
+                    let known = table.names.get(&address.to_ascii_lowercase()).cloned();
+                    let one = known.filter(|_| !is_anybodys).unwrap_or(name.to_ascii_lowercase());
                     for alias in [address, name].into_iter().chain(others) {
-                        table.names.insert(alias.to_ascii_lowercase(), name.to_ascii_lowercase());
+                        table.names.insert(alias.to_ascii_lowercase(), one.clone());
                     }
                 }
                 [word] => {

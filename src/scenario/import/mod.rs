@@ -4,6 +4,7 @@
 //! Never here: a guess that is not noted; the disk.
 //! Modelled on: Hadoop `Configuration`, ZooKeeper `QuorumPeerConfig`.
 
+mod addresses;
 mod blocks;
 mod cluster;
 mod directors;
@@ -31,7 +32,6 @@ use super::settings::find;
 use super::source::{FILE_BYTES_MAX, FileReader, read_text};
 use super::vocabulary::Vocabulary;
 use crate::engine::config::{Key, Value};
-use crate::engine::time::SimDuration;
 use crate::systems::hdfs::fencing::methods::{Line as Method, always_fails, lines as methods};
 
 use cluster::{Cluster, derive};
@@ -390,6 +390,10 @@ impl Importer<'_> {
     ) -> Result<bool, Wrong> {
         for keys in written.iter_mut().filter(|keys| keys.family == family) {
             let Some(found) = find(&keys.rows, name) else { continue };
+            if set.is_blank && (found.key.is_span() || found.key.expected() == u64::EXPECTED) {
+                let wrong = Wrong::at(set.place, format!("{name}: blanks are no number"));
+                return Err(wrong.hint("write one, or nothing at all for the stock value"));
+            }
             if set.value.is_empty() {
                 let note = format!("{name} is empty: the stock value is taken");
                 self.notes.push((set.place, note));
@@ -410,11 +414,17 @@ impl Importer<'_> {
                 );
                 self.notes.push((set.place, note));
             }
-            let is_hives = family == "hive" && is_span(found.key);
-            let value =
-                if is_hives { hive::span(found.key.name(), &set.value) } else { set.value.clone() };
+            let value = match (family, found.key.is_span()) {
+                ("hive", true) => hive::span(found.key.name(), &set.value),
+                (_, true) => set.value.to_lowercase(), // `getTimeDurationHelper`
+                (_, false) => set.value.clone(),
+            };
             let value = self.negative(found.key, set).unwrap_or(value);
-            if let Some(value) = self.checked(found.key, name, (&value, set.place))? {
+            // A line with a suffix hides the bare one, even if it says nothing that can be read.
+            let stock = || Some(found.key.stock_text(found.key.profiles().pop()?));
+            let hiding = || stock().filter(|_| found.name != found.key.name());
+            if let Some(value) = self.checked(found.key, name, (&value, set.place))?.or_else(hiding)
+            {
                 keys.add(found.name, value, set.place);
             }
             return Ok(true);
@@ -501,7 +511,7 @@ impl Importer<'_> {
                 }
                 Some(false) => off,
                 // A number as large as the server takes says "never", and so do 49 days.
-                None if is_span(found.key) && line.value.parse().is_ok_and(|n: u64| NEVER < n) => {
+                None if found.key.is_span() && line.value.parse().is_ok_and(|n: u64| NEVER < n) => {
                     self.notes.push((line.place, format!("{name} is taken for {NEVER}")));
                     NEVER.to_string()
                 }
@@ -549,10 +559,6 @@ impl Importer<'_> {
             }
         }
     }
-}
-
-fn is_span(key: &dyn Key) -> bool {
-    key.expected() == SimDuration::EXPECTED
 }
 
 /// A key whose suffix names a NameNode that had to be renamed.

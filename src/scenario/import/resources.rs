@@ -52,6 +52,8 @@ pub(super) struct Set {
     pub(super) name: String,
     /// Substituted and trimmed.
     pub(super) value: String,
+    /// It is empty only for being trimmed, so that it overrules the stock value.
+    pub(super) is_blank: bool,
     /// Where it stands.
     pub(super) place: Place,
     /// Whether a model or the topology took it.
@@ -118,9 +120,10 @@ impl Resources {
         for (name, property) in &raw {
             let value = substituted(&property.value, &value_of, &mut room)
                 .map_err(|why| Wrong::at(property.place, format!("{}: {why}", shortened(name))))?;
+            let is_blank = !value.is_empty() && value.trim().is_empty();
             let value = value.trim().to_string();
             let written = property.name.clone();
-            let found = Set { name: written, value, place: property.place, used: false };
+            let found = Set { name: written, value, is_blank, place: property.place, used: false };
             set.insert(name.clone(), found);
         }
         Ok(Resources { set, notes, overruled })
@@ -135,16 +138,23 @@ impl Resources {
 
     /// The value under the longest suffix that is set.
     pub(super) fn take_scoped(&mut self, name: &str, suffixes: &[&str]) -> Option<String> {
-        (0..=suffixes.len()).rev().find_map(|n| {
-            let full = [&[name], &suffixes[..n]].concat().join(".");
-            self.take(&full)
-        })
+        longest_first(name, suffixes).find_map(|full| self.take(&full))
+    }
+
+    /// The same line, which does not count as used for that.
+    pub(super) fn scoped(&self, name: &str, suffixes: &[&str]) -> Option<&Set> {
+        let mut lines = longest_first(name, suffixes).filter_map(|full| self.set.get(&full));
+        lines.find(|set| !set.value.is_empty())
     }
 
     /// Where a key was set.
     pub(super) fn place(&self, name: &str) -> Option<Place> {
         self.set.get(name).map(|set| set.place)
     }
+}
+
+fn longest_first(name: &str, suffixes: &[&str]) -> impl Iterator<Item = String> {
+    (0..=suffixes.len()).rev().map(move |n| [&[name], &suffixes[..n]].concat().join("."))
 }
 
 fn short(property: &Property) -> String {

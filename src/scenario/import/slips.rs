@@ -4,10 +4,11 @@
 //! Never here: what is unwise in a cluster that can be built (`check`).
 //! Modelled on: Hadoop 3.4.1 `DFSUtil.getParentNameServices`, `getSuffixIDs`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::complaint::{Wrong, distance, shortened};
+use super::super::complaint::{Place, Wrong, distance, shortened};
 use super::cluster::{RPC, SHARED};
+use super::ensembles::QUORUM;
 use super::host_and_port;
 use super::resources::Resources;
 
@@ -23,6 +24,58 @@ pub(super) fn internal_are_listed(keys: &Resources, listed: &[String]) -> Result
     };
     let claim = format!("{}: unknown nameservice \"{}\"", set.name, shortened(name));
     Err(Wrong::at(set.place, claim).hint("expected some of dfs.nameservices"))
+}
+
+/// What has NameNodes under its name is not the host of a single one.
+pub(super) fn is_no_nameservice(keys: &Resources, name: &str) -> Result<(), Wrong> {
+    let prefix = format!("{RPC}.{name}.");
+    let Some((_, set)) = keys.set.iter().find(|(key, _)| key.starts_with(&prefix)) else {
+        return Ok(());
+    };
+    let (key, name) = (shortened(&set.name), shortened(name));
+    let claim = format!("{key}: nobody lists this NameNode, so that no client finds {name}");
+    let hint = format!("expected {name} in dfs.nameservices, and dfs.ha.namenodes.{name}");
+    Err(Wrong::at(set.place, claim).hint(hint))
+}
+
+/// A journal holds one namespace (`JNStorage.checkConsistentNamespace`). A line without a suffix
+/// may be another one on the hosts of each nameservice.
+pub(super) fn journals_differ<'a>(
+    keys: &Resources,
+    groups: impl Iterator<Item = &'a str>,
+) -> Result<(), Wrong> {
+    let mut owners = BTreeMap::new();
+    for group in groups {
+        if let Some(set) = keys.set.get(&format!("{SHARED}.{group}"))
+            && set.value.starts_with("qjournal:")
+            && !set.value.contains("${")
+            && let Some(other) = owners.insert(&set.value, group).filter(|other| *other != group)
+        {
+            let claim = format!("{}: {other} has this journal already", shortened(&set.name));
+            return Err(Wrong::at(set.place, claim).hint(format!("expected /{group} at its end")));
+        }
+    }
+    Ok(())
+}
+
+/// A note where two controllers call no server in common. Each may call its own of one ensemble.
+pub(super) fn lists_apart(
+    keys: &Resources,
+    group: &str,
+    ids: &[String],
+) -> Option<(Place, String)> {
+    let mut lists = ids.iter().filter_map(|id| keys.scoped(QUORUM, &[group, id]));
+    let first = lists.next()?;
+    let called = BTreeSet::from_iter(first.value.split(',').map(str::trim));
+    let is_apart = |list: &str| !list.split(',').any(|server| called.contains(server.trim()));
+    let other = lists.find(|other| is_apart(&other.value))?;
+    let note = format!(
+        "{} shares no server with {}: taken for one ensemble; in two, each controller wins a lock \
+         and makes its NameNode active",
+        shortened(&other.name),
+        shortened(&first.name)
+    );
+    Some((other.place, note))
 }
 
 /// Files without a journal pass for a client's, of whose servers nothing is checked.

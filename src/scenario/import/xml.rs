@@ -54,7 +54,7 @@ fn read_file(
 ) -> Result<(), Complaint> {
     let text = read_text(path, reader, FILE_BYTES_MAX)?;
     let source = sources.add(path, &text);
-    let steps = parse(source, &text).map_err(|wrong| sources.complaint(wrong))?;
+    let steps = parse(source, &text, 0 < depth).map_err(|wrong| sources.complaint(wrong))?;
     take_steps((path, steps), reader, sources, into, depth)
 }
 
@@ -121,6 +121,8 @@ struct State {
     /// A fallback may include another file.
     includes: Vec<Include>,
     roots: usize,
+    /// Then one property may be all of it.
+    is_included: bool,
 }
 
 struct Include {
@@ -129,9 +131,10 @@ struct Include {
     fallback: Option<Vec<Step>>,
 }
 
-fn parse(source: usize, text: &str) -> Result<Vec<Step>, Wrong> {
+fn parse(source: usize, text: &str, is_included: bool) -> Result<Vec<Step>, Wrong> {
     let mut reader = Reader::from_str(text);
-    let mut state = State::default();
+    reader.config_mut().check_comments = true; // Hadoop loads no file with `--` in one
+    let mut state = State { is_included, ..State::default() };
     loop {
         let offset = usize::try_from(reader.buffer_position()).unwrap_or(usize::MAX);
         let place = Place { source, offset };
@@ -210,7 +213,9 @@ impl State {
         }
         if self.open.is_empty() {
             self.roots += 1;
-            if self.roots > 1 || name != "configuration" {
+            if self.roots > 1
+                || !(name == "configuration" || self.is_included && name == "property")
+            {
                 let claim = format!("expected one <configuration>, found <{}>", shortened(&name));
                 let hint = "Hadoop refuses it too: put all properties into one <configuration>";
                 return Err(Wrong::at(place, claim).hint(hint));

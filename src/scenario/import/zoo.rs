@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::super::complaint::{Place, Wrong, shortened};
+use super::addresses::is_port;
 use super::host_and_port;
 use super::options::Line;
 
@@ -58,10 +59,19 @@ pub(super) fn read_lines(source: usize, text: &str) -> Vec<Line> {
 /// The servers of zoo.cfg. A file without `dataDir` is a part of one, which may lack more.
 pub(super) fn read_servers(lines: &[Line]) -> Result<Vec<Server>, Wrong> {
     let servers = lines.iter().filter_map(read_server).collect::<Result<Vec<_>, _>>()?;
-    if let Some(wrong) = no_session(lines).or_else(|| half_authenticated(lines)) {
+    let has = |key: &str| lines.iter().any(|line| line.key == key);
+    if let Some((line, expected)) = lines.iter().find_map(|one| Some((one, lack(one, has)?))) {
+        let (key, value) = (shortened(&line.key), shortened(&line.value));
+        let claim = format!("{key}={value}: with this line no server of 3.8 starts");
+        let comment = if value.contains('#') { "; a comment needs a line of its own" } else { "" };
+        return Err(Wrong::at(line.place, claim).hint(format!("expected {expected}{comment}")));
+    }
+    let wrong = no_session(lines).or_else(|| half_authenticated(lines));
+    if let Some(wrong) =
+        wrong.or_else(|| observed_alone(lines, &servers).filter(|_| has("dataDir")))
+    {
         return Err(wrong);
     }
-    let has = |key: &str| lines.iter().any(|line| line.key == key);
     let lacked = ["initLimit", "syncLimit"].into_iter().find(|key| has("dataDir") && !has(key));
     match lacked.zip(servers.iter().filter(|server| !server.observer).nth(1)) {
         Some((key, server)) => {
@@ -70,6 +80,70 @@ pub(super) fn read_servers(lines: &[Line]) -> Result<Vec<Server>, Wrong> {
         }
         None => Ok(servers),
     }
+}
+
+/// What `parseProperties` itself reads as a number, and no model.
+const NUMBERS: [&str; 6] = [
+    "autopurge.purgeInterval",
+    "autopurge.snapRetainCount",
+    "clientPortListenBacklog",
+    "multiAddress.reachabilityCheckTimeoutMs",
+    "observerMasterPort",
+    "quorum.cnxn.threads.size",
+];
+
+/// What it reads as a switch. Other switches become system properties, and may say anything.
+const SWITCHES: [&str; 15] = [
+    "jvm.pause.monitor",
+    "localSessionsEnabled",
+    "localSessionsUpgradingEnabled",
+    "multiAddress.enabled",
+    "multiAddress.reachabilityCheckEnabled",
+    "portUnification",
+    "quorum.auth.enableSasl",
+    "quorum.auth.learnerRequireSasl",
+    "quorum.auth.serverRequireSasl",
+    "quorumListenOnAllIPs",
+    "reconfigEnabled",
+    "sslQuorum",
+    "sslQuorumReloadCertFiles",
+    "standaloneEnabled",
+    "syncEnabled",
+];
+
+/// What was expected of a line that ZooKeeper throws at (`tests/data/parsers`).
+fn lack(Line { key, value, .. }: &Line, has: impl Fn(&str) -> bool) -> Option<&'static str> {
+    let is_one_of = |words: [&str; 2]| words.iter().any(|word| value.eq_ignore_ascii_case(word));
+    let (is_read, expected) = match key.as_str() {
+        _ if value.contains('$') => return None, // a pod fills it in before its server starts
+        "clientPort" | "secureClientPort" => (is_port(value), "a port below 65536"),
+        "clientPortAddress" => (has("clientPort") || !has("dataDir"), "clientPort beside it"),
+        "electionAlg" => (value == "3", "3"),
+        "peerType" => (is_one_of(["participant", "observer"]), "participant or observer"),
+        key if key.eq_ignore_ascii_case("dataDir") => (has("dataDir"), "dataDir"),
+        key if NUMBERS.contains(&key) => (value.parse::<i32>().is_ok(), "a whole number"),
+        key if SWITCHES.contains(&key) => (is_one_of(["true", "false"]), "true or false"),
+        key if key.starts_with("group.") => {
+            (value.split_terminator(':').all(|id| id.parse::<u64>().is_ok()), "ids, as in 1:2:3")
+        }
+        key if key.starts_with("server.") => {
+            let port = value.split(';').nth(1)?.rsplit(':').next()?;
+            (port.is_empty() || is_port(port), "the clients' port behind the ;")
+        }
+        _ => return None,
+    };
+    (!is_read).then_some(expected)
+}
+
+/// One voter stands alone unless it is told not to, and who stands alone has no observers.
+fn observed_alone(lines: &[Line], servers: &[Server]) -> Option<Wrong> {
+    let observer = servers.iter().find(|server| server.observer)?;
+    let is_off =
+        |line: &Line| line.key == "standaloneEnabled" && line.value.eq_ignore_ascii_case("false");
+    let voters = servers.iter().filter(|server| !server.observer).count();
+    let wrong = Wrong::at(observer.place, "an observer beside one voter: no server starts");
+    (voters == 1 && !lines.iter().any(is_off))
+        .then(|| wrong.hint("expected more voters, or standaloneEnabled=false"))
 }
 
 /// A line's value as a scenario says it, which has no -1; none: it says what the stock value says.
@@ -142,7 +216,7 @@ fn parse_server(line: &Line, id: String) -> Result<Server, Wrong> {
     let (host, rest) = host_and_port(address);
     let mut parts = rest.ok_or_else(wrong)?.split(':').map(str::trim);
     let port = |part: Option<&str>| {
-        part.filter(|port| port.parse::<u16>().is_ok()).map(str::to_string).ok_or_else(wrong)
+        part.filter(|port| is_port(port)).map(str::to_string).ok_or_else(wrong)
     };
     let ports = (port(parts.next())?, port(parts.next())?);
     let observer = match parts.next().map(str::to_ascii_lowercase).as_deref() {
