@@ -283,7 +283,7 @@ fn an_old_copy_of_its_own_disk_forgets_what_came_after_it() {
         |taken: &str| run(&fault("restore", "zk1", &format!("taken = \"{taken}\"\nat = \"30s\"")));
     let record = restore("10s");
     let found: Vec<&str> = record.violations.iter().map(|found| found.property).collect();
-    assert_eq!(found, ["log/committed-survives"]);
+    assert_eq!(found, ["log/committed-survives", "audit/acked-writes-survive"]);
     let early = restore("60s");
     let why = "the copy that it restores had not been taken yet".to_string();
     assert!(early.gaps.contains(&Gap::FaultNeverStruck { index: 0, why }), "{:?}", early.gaps);

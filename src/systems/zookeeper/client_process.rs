@@ -137,7 +137,8 @@ struct Session {
     /// Those that came meanwhile, oldest first.
     waiting: VecDeque<(OpId, Monotonic)>,
     under_way: Vec<(RequestId, Why)>, // in the order of their answers
-    acknowledged: Log<OpId>,
+    /// Each with the version that it gave the node.
+    acknowledged: Log<(OpId, u32)>,
     arrivals: u64,
 }
 
@@ -458,8 +459,8 @@ impl ZkWorkloadClient {
         session.ready &= !matches!(result, Err(ZkError::NoNode)); // it is lost: create it again
         let service = if write { self.write } else { self.read };
         ctx.note(Fact::Ended { service, op, outcome });
-        if write && outcome == Outcome::Served {
-            session.acknowledged.push(op);
+        if let Ok(ZkAnswer::Stat(stat)) = result {
+            session.acknowledged.push((op, stat.version));
         }
         session.think(n, began, ctx);
     }
@@ -484,13 +485,14 @@ impl ZkWorkloadClient {
         }
     }
 
-    /// A write is there if the node holds it or a later one of the session: nobody else writes.
+    /// A write is there if the node holds it, or a later one that came on top of it: nobody else
+    /// writes, so that the version goes back where writes were dropped.
     fn on_audited(&mut self, n: usize, result: ZkResult, ctx: &mut Ctx<'_>) {
         let Some(mut audit) = self.audit else { return };
         audit.open -= 1;
         let acknowledged = &self.sessions[n].acknowledged;
-        let newest = match result {
-            Ok(ZkAnswer::Data(data, _)) => Some(data.word),
+        let mut newest = match result {
+            Ok(ZkAnswer::Data(data, stat)) => Some((data.word, stat.version)),
             Ok(_) | Err(ZkError::NoNode) => None,
             Err(_) => {
                 audit.unread += acknowledged.len() as u64;
@@ -498,9 +500,16 @@ impl ZkWorkloadClient {
                 return self.end_audit(ctx);
             }
         };
-        for op in acknowledged.iter().copied() {
+        let found = Vec::from_iter(acknowledged.iter().rev().map(|&(op, version)| {
             let count = op.0 & ((1 << COUNT_BITS) - 1);
-            let present = newest.is_some_and(|newest| count <= newest);
+            let present =
+                newest.is_some_and(|(later, its)| count == later || count < later && version < its);
+            if present {
+                newest = Some((count, version));
+            }
+            (op, present)
+        }));
+        for (op, present) in found.into_iter().rev() {
             ctx.note(Fact::Audited { service: self.write, op, present });
             audit.looked_for += 1;
             audit.absent += u64::from(!present);

@@ -61,7 +61,7 @@ const COMMIT_LOG: SizeSpec = SizeSpec {
 /// ZooKeeper.
 pub const SYSTEM: System = System {
     name: "zookeeper",
-    model_version: 11,
+    model_version: 12,
     roles: &[&[SERVER], &clients::ROLES, &[admin::ROLE]],
     interfaces: &[&INTERFACES],
     sections: &[KeySection {

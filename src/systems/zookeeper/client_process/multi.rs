@@ -30,12 +30,12 @@ pub(super) fn write(
     ZkRequest::Multi([set(path), create].into())
 }
 
-/// A multi fails with the first error among its parts.
+/// A multi fails with the first error among its parts; else it is answered as its first part is.
 pub(super) fn as_one(result: ZkResult) -> ZkResult {
     if let Ok(ZkAnswer::Multi(parts)) = &result
-        && let Some(refusal) = parts.iter().find(|part| part.is_err())
+        && let Some(part) = parts.iter().find(|part| part.is_err()).or(parts.first())
     {
-        return refusal.clone();
+        return part.clone();
     }
     result
 }
