@@ -9,6 +9,7 @@ use std::fmt::Write;
 
 use super::decimal::rounded;
 use super::paint::{Ink, Paint};
+use super::run_text::plural;
 use crate::campaign::control::Coincidence;
 use crate::campaign::fuzz::Searched;
 use crate::runner::behaviour::Hit;
@@ -56,8 +57,10 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
     let simulated = rounded(searched.simulated);
     let _ = writeln!(
         out,
-        "{} runs, {simulated} s simulated, {} events, {} features of behaviour",
-        searched.runs, searched.events, searched.features
+        "{}, {simulated} s simulated, {} events, {} features of behaviour",
+        plural(searched.runs as usize, "run"),
+        searched.events,
+        searched.features
     );
     let short = [
         (searched.given_up, "went in circles and were given up"),
@@ -81,7 +84,8 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
     for found in &searched.found {
         let property = paint.with(Ink::Strong, found.violation.property);
         let runs = searched.violating.get(found.violation.property).copied().unwrap_or_default();
-        let _ = writeln!(out, "{property}, first by run {}, in {runs} runs:", found.run);
+        let runs = plural(runs as usize, "run");
+        let _ = writeln!(out, "{property}, first by run {}, in {runs}:", found.run);
         let _ = writeln!(out, "  {}", found.violation.claim);
     }
     if searched.found.is_empty() {

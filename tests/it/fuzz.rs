@@ -5,7 +5,7 @@
 //! Never here: which plants are found how soon (docs/PROPERTIES.md).
 //! Modelled on: TigerBeetle's canary, a fuzzer that must fail.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -564,5 +564,20 @@ fn a_blackout_at_a_step_has_a_straggler_who_comes_back_last() {
         assert_ne!(plan[1].target.of, Group::Everything, "clients are needed for the audit");
         let ends = (&plan[0].until, &plan[1].until);
         assert!(matches!(ends, (End::After(late), End::After(soon)) if soon < late), "{plan:?}");
+    }
+}
+
+/// As shrinking leaves it: with no span that a pace could stretch.
+#[test]
+fn a_fault_that_strikes_at_once_has_other_moments_too() {
+    let design = Design::of("hdfs-ha");
+    for when in ["at = '0s'", "on = { over = 'others' }", "on = { mark = 'nn/flushed' }"] {
+        let set = format!("fault=[{{ kind = 'kill', target = 'nn1', {when}, until = 'never' }}]");
+        let scenario = design.with(&[set]);
+        let palette = scenario.palette(&design.words);
+        let mut draws = Drawer::new(&palette, 0, 0);
+        let moved = (0..64).flat_map(|_| draws.moved(&scenario.faults, SimDuration::ZERO));
+        let moments = BTreeSet::from_iter(moved.map(|one| one.when.window.since + one.when.after));
+        assert!(16 < moments.len(), "{when}");
     }
 }

@@ -101,7 +101,8 @@ pub(super) struct FuzzArgs {
     sweep: Option<Sweep>,
 
     /// Go on after a finding, until every run is made. One plan for each property is made small;
-    /// without a plant the first 32 violating runs of each leg are kept too, under unshrunk/
+    /// without a plant the first 32 violating runs of each leg, and the first of each property,
+    /// are kept too, under unshrunk/
     #[arg(long, help_heading = "Search")]
     keep_going: bool,
 
