@@ -82,14 +82,15 @@ pub struct Ranking {
     pub open: usize,
 }
 
-/// Of RTO and RPO of each service; `walked` has the runs of trajectories 0, 1, …, step by step.
+/// Of RTO and RPO of each service; `walked` has the runs of each trajectory, step by step. Writes
+/// that are lost after the fault count for the RPO.
 pub fn rankings(knobs: &[Axis], walked: &[Vec<Record>]) -> Vec<Ranking> {
     type Measure = (&'static str, fn(&ServiceMeasure) -> Option<Rto>);
     const MEASURES: [Measure; 2] = [
         ("RTO", |of| Some(of.rto)),
         ("RPO", |of| match of.loss {
-            Some(loss) if loss.rpo_at_least => loss.rpo.map(Rto::LongerThan),
-            Some(loss) => loss.rpo.map(Rto::Lasted),
+            Some(loss) if loss.rpo_at_least => loss.rpo.map(|_| Rto::LongerThan(loss.span())),
+            Some(loss) => loss.rpo.map(|_| Rto::Lasted(loss.span())),
             None => Some(Rto::Lasted(SimDuration::ZERO)),
         }),
     ];
@@ -99,10 +100,10 @@ pub fn rankings(knobs: &[Axis], walked: &[Vec<Record>]) -> Vec<Ranking> {
             found.filter(|_| !record.went_unharmed()).and_then(|one| of(&one.measure))
         };
         let open = walked.iter().flatten().filter(|run| span(run).is_none_or(Rto::censored));
-        let steps = |(nth, runs): (u64, &Vec<Record>)| {
-            trajectory(knobs.len(), nth).into_iter().zip(runs.iter().map(span)).collect()
+        let steps = |runs: &Vec<Record>| {
+            trajectory(knobs.len(), runs[0].seed).into_iter().zip(runs.iter().map(span)).collect()
         };
-        let effects = effects(knobs.len(), &(0..).zip(walked).map(steps).collect::<Vec<_>>());
+        let effects = effects(knobs.len(), &walked.iter().map(steps).collect::<Vec<_>>());
         let mut knobs: Vec<_> = knobs.iter().cloned().zip(effects).collect();
         knobs.sort_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
         Ranking { measure, service: service.clone(), knobs, open: open.count() }
@@ -117,13 +118,13 @@ fn draw(seed: u64, nth: u64, below: usize) -> usize {
     usize::try_from(word % below.max(1) as u64).unwrap_or(0)
 }
 
-/// The n-th trajectory through so many knobs.
-pub fn trajectory(knobs: usize, nth: u64) -> Vec<Step> {
+/// The trajectory of a seed through so many knobs.
+pub fn trajectory(knobs: usize, seed: u64) -> Vec<Step> {
     let mut order: Vec<usize> = (0..knobs).collect();
     for last in (1..knobs).rev() {
-        order.swap(last, draw(nth, last as u64, last + 1));
+        order.swap(last, draw(seed, last as u64, last + 1));
     }
-    let level = |knob: usize| draw(nth, 1 << 32 | knob as u64, LEVELS);
+    let level = |knob: usize| draw(seed, 1 << 32 | knob as u64, LEVELS);
     let mut levels: Vec<usize> = (0..knobs).map(level).collect();
     let mut steps = vec![Step { levels: levels.clone(), turned: None }];
     for knob in order {
@@ -137,7 +138,7 @@ pub fn trajectory(knobs: usize, nth: u64) -> Vec<Step> {
 /// from what is not known tells nothing, nor does one between two runs that the horizon has ended.
 #[expect(clippy::cast_precision_loss, reason = "runs of days have some 2^50 ns")]
 fn effects(knobs: usize, measured: &[Vec<(Step, Option<Rto>)>]) -> Vec<Effect> {
-    let mut effects = vec![Effect::default(); knobs];
+    let mut changes = vec![Vec::new(); knobs];
     for pair in measured.iter().flat_map(|steps| steps.windows(2)) {
         let [(before, Some(from)), (after, Some(to))] = pair else { continue };
         let is_told = !(from.censored() && to.censored());
@@ -145,11 +146,16 @@ fn effects(knobs: usize, measured: &[Vec<(Step, Option<Rto>)>]) -> Vec<Effect> {
         let up = before.levels[knob] < after.levels[knob];
         let seconds = |rto: &Rto| rto.span().as_nanos() as f64 / 1e9;
         let change = seconds(to) - seconds(from);
-        let change = if up { change } else { -change };
-        effects[knob].mean += change.abs() / measured.len() as f64;
-        effects[knob].signed += change / measured.len() as f64;
+        changes[knob].push(if up { change } else { -change });
     }
-    effects
+    let effect = |changes: &Vec<f64>| {
+        let shares = changes.iter().map(|change| change / changes.len() as f64);
+        shares.fold(Effect::default(), |sum, share| Effect {
+            mean: sum.mean + share.abs(),
+            signed: sum.signed + share,
+        })
+    };
+    changes.iter().map(effect).collect()
 }
 
 #[cfg(test)]
@@ -173,7 +179,8 @@ mod tests {
                 })
                 .collect()
         };
-        let effects = effects(3, &(0..10).map(run).collect::<Vec<_>>());
+        let unknown = trajectory(3, 0).into_iter().map(|step| (step, None)).collect();
+        let effects = effects(3, &(0..10).map(run).chain([unknown]).collect::<Vec<_>>());
         let near = |a: f64, b: f64| (a - b).abs() < 1e-9;
         assert!(near(effects[0].mean, 6.0) && near(effects[0].signed, 6.0), "{effects:?}");
         assert!(near(effects[1].mean, 2.0) && near(effects[1].signed, -2.0), "{effects:?}");
@@ -188,12 +195,13 @@ mod tests {
                 record.services.retain(|one| one.measure.loss.is_some());
                 let loss = record.services[0].measure.loss.as_mut().expect("it writes");
                 (loss.rpo, loss.rpo_at_least) = (Some(SimDuration::from_secs(s)), rpo_at_least);
+                loss.later = SimDuration::from_secs(s);
                 record
             };
             let knob = Axis { path: "a".to_string(), values: Vec::new() };
             let ranking = rankings(&[knob], &[vec![run(10), run(17)]]).remove(1);
             (ranking.measure, ranking.open, format!("{:.0}", ranking.knobs[0].1.mean))
         };
-        assert_eq!([false, true].map(rpo), [("RPO", 0, "7".into()), ("RPO", 2, "0".into())]);
+        assert_eq!([false, true].map(rpo), [("RPO", 0, "14".into()), ("RPO", 2, "0".into())]);
     }
 }

@@ -60,6 +60,10 @@ fn lines(which: &WhichRun, registry: &Registry) -> Result<Vec<(Stamped, String)>
 pub(super) fn first_difference(one: &WhichRun, other: &str, registry: Registry) -> Outcome {
     let one = meant(one.clone(), 0, &registry)?;
     let other = WhichRun { scenario: other.to_string(), ..WhichRun::default() };
+    let is_calm = other
+        .read(&Vocabulary::of(&registry))
+        .is_ok_and(|it| it.is_architecture() && it.finding.is_none());
+    let other = WhichRun { under: one.under.clone().filter(|_| is_calm), ..other };
     let other = meant(other, one.seed.unwrap_or_default(), &registry)?;
     let (left, right) = (lines(&one, &registry)?, lines(&other, &registry)?);
     // By names: with other processes beside it, the same one has another number.

@@ -120,7 +120,7 @@ fn of_design(
     let knobs = knobs((&design.file, &design.set.sets), &turned, (registry, &words))?;
     let mut runs = Vec::new();
     for nth in 0..args.screen.filter(|_| !knobs.is_empty()).unwrap_or_default() {
-        for step in trajectory(knobs.len(), nth) {
+        for step in trajectory(knobs.len(), args.seed + nth) {
             runs.push((Arc::new(turned(&step.sets(&knobs))?), args.seed + nth));
         }
     }

@@ -22,6 +22,7 @@ use crate::campaign::part::Part;
 use crate::campaign::screen::{rankings, trajectory};
 use crate::campaign::summary::summarize;
 use crate::campaign::sweep::{Axis, points};
+use crate::oracle::Gap;
 use crate::report;
 use crate::runner::objectives::Asked;
 use crate::runner::record::Record;
@@ -35,7 +36,7 @@ use crate::systems::Registry;
 /// `config` in the design through its range, by Morris' method, and ranks them by what they do to
 /// RTO and RPO; it judges no objectives.
 #[derive(Args)]
-#[command(after_long_help = super::EXIT_STATUS)]
+#[command(after_long_help = super::EXIT_STATUS_OF_DISASTERS)]
 pub(super) struct SweepArgs {
     /// A design, and a disaster unless it has faults of its own
     #[arg(required = true, num_args = 1..=2)]
@@ -206,11 +207,20 @@ impl SweepArgs {
         }
         let names: Vec<&str> = self.over.iter().map(Axis::name).collect();
         self.style.print(&report::sweep_text::table(&summary, &names, self.style.paint()));
+        for (cell, runs) in comparison.plan.cells.iter().zip(&comparison.records) {
+            self.tell_broken(&cell.architecture, runs.iter());
+        }
         self.style.print(&format!("repeat it: {}", self.reproduce()));
         let written: Vec<&str> = files.iter().map(|(name, _)| name.as_str()).collect();
         self.style.print(&format!("written to {}: {}", self.out.display(), written.join(", ")));
         self.style.end_with(&summary.verdict(), &self.reproduce())?;
         doubt(comparison.records.iter().flatten())
+    }
+
+    fn tell_broken<'a>(&self, point: &str, runs: impl Iterator<Item = &'a Record>) {
+        if let Some(line) = report::sweep_text::broken(point, runs, self.style.paint()) {
+            self.style.print(&line);
+        }
     }
 
     /// A record of each step of each trajectory of this part.
@@ -224,7 +234,7 @@ impl SweepArgs {
         let mut walked = Vec::new();
         for nth in self.parts.part().numbers(self.runs).take_while(|_| !was_stopped()) {
             let mut scenarios = Vec::new();
-            for step in trajectory(knobs.len(), nth) {
+            for step in trajectory(knobs.len(), self.seed + nth) {
                 scenarios.push((String::new(), self.scenario(&step.sets(knobs), words)?));
             }
             let plan = self.plan(&scenarios, (self.seed + nth, 1), words);
@@ -247,9 +257,12 @@ impl SweepArgs {
         let walked =
             self.parts.resume(&campaign, |kept: &_| self.walk(&knobs, kept, registry, words))?;
         let Some(walked) = walked else { return Ok(()) };
+        let steps = vec![(String::new(), design); knobs.len() + 1];
+        self.plan(&steps, (self.seed, self.runs), words).has(&walked).map_err(Failure::BadInput)?;
         for ranking in rankings(&knobs, &walked) {
             self.style.print(&report::sweep_text::ranking(&ranking, self.style.paint()));
         }
+        self.tell_broken("all points", walked.iter().flatten());
         self.style.print(&format!("repeat it: {}", self.reproduce()));
         self.parts.written(&self.out);
         doubt(walked.iter().flatten())
@@ -257,12 +270,19 @@ impl SweepArgs {
 }
 
 /// Whether all runs were made, and each says something of its disaster.
-fn doubt<'a>(mut runs: impl Iterator<Item = &'a Record>) -> Outcome {
+fn doubt<'a>(runs: impl Iterator<Item = &'a Record> + Clone) -> Outcome {
     if was_stopped() {
         return Err(Failure::Status(3));
     }
-    if runs.any(Record::went_unharmed) {
+    if runs.clone().any(Record::went_unharmed) {
         complain("inconclusive: in some runs no fault struck, or too early or late");
+        return Err(Failure::Status(3));
+    }
+    // The others stand in the tables.
+    let is_untold =
+        |gap: &&Gap| matches!(gap, Gap::FaultNeverStruck { .. } | Gap::CheckerGaveUp { .. });
+    if let Some(gap) = runs.flat_map(|run| &run.gaps).find(is_untold) {
+        complain(&format!("inconclusive: in some runs {gap}"));
         return Err(Failure::Status(3));
     }
     Ok(())
@@ -279,6 +299,9 @@ pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
         let turned = args.over.iter().filter_map(first);
         let set = SetArgs { sets: args.set.sets.iter().cloned().chain(turned).collect() };
         tell_of_keys(&Vec::from_iter(args.files.iter().map(|file| (&**file, &set))), &words);
+        if args.scenario(&[], &words).is_ok_and(|design| design.is_architecture()) {
+            complain("nothing fails in these runs: name a disaster behind the design");
+        }
     }
     if args.screen { args.rank(registry, &words) } else { args.turn(registry, &words) }
 }

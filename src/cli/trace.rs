@@ -60,7 +60,8 @@ pub(super) struct TraceArgs {
     #[arg(long, value_name = "TIME", value_parser = moment, help_heading = "Filter")]
     to: Option<SimTime>,
 
-    /// Only what led to this event: its number as `hadr trace` shows it
+    /// Only the chains of causes of this event, and the faults before it: its number as
+    /// `hadr trace` shows it
     #[arg(long, value_name = "EVENT", help_heading = "Filter")]
     past: Option<u64>,
 
@@ -73,7 +74,8 @@ pub(super) struct TraceArgs {
     path: Option<String>,
 
     /// Show instead where the history of this other run parts from it: a scenario, a finding or a
-    /// run.json
+    /// run.json. A design without faults comes under the same disaster; --set and --plant are of
+    /// the first run alone
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     #[arg(conflicts_with_all = ["format", "output", "who", "kind", "from", "to", "past", "path"])]
     #[arg(conflicts_with = "audit")]
@@ -185,7 +187,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         Form::Svg => report::plots::space_time::draw(&record, &part, (from, to))
             .ok_or_else(|| Failure::BadInput("--to must lie after --from".to_string()))?,
         Form::Perfetto => format!("{}\n", report::perfetto::trace(&record, &part, (from, to))),
-        Form::Shiviz => report::shiviz::log(&part),
+        Form::Shiviz => report::shiviz::log(&trace, &part),
         Form::Edn => report::edn::history(&record, &part),
     };
     match &args.output {

@@ -19,7 +19,7 @@ use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome};
 use crate::campaign::long_horizon::episode::Exposure;
 use crate::campaign::long_horizon::estimate::estimate;
-use crate::campaign::long_horizon::{Lived, Replication, costs, horizon, replicate};
+use crate::campaign::long_horizon::{Lived, Replication, harm, horizon, replicate};
 use crate::campaign::pool::Pool;
 use crate::engine::digest::hash;
 use crate::report;
@@ -34,7 +34,7 @@ use crate::systems::Registry;
 /// meanwhile. Those in which two or three failures concern the same role are too rare to wait for;
 /// they are drawn by splitting, and count as much as they are likely.
 #[derive(Args)]
-#[command(after_long_help = super::EXIT_STATUS)]
+#[command(after_long_help = super::EXIT_STATUS_OF_DISASTERS)]
 pub(super) struct YearsArgs {
     /// An architecture
     design: String,
@@ -104,7 +104,7 @@ impl YearsArgs {
             let warm = Session::warm_up(design.clone(), registry.clone(), (seed, Watch::default()));
             let mut warm = warm.expect("it was built before");
             warm.leave_unexplained();
-            let lived = replicate(all, seed, |episode| costs(&warm, all, episode));
+            let lived = replicate(all, seed, |episode| harm(&warm, all, episode));
             kept.keep((0, seed), &lived);
             lived
         });
@@ -130,7 +130,8 @@ impl YearsArgs {
         };
         let tallies = estimate.strata.iter().map(|(.., tally)| tally).chain([&estimate.whole]);
         let worst = tallies.flat_map(|tally| &tally.services).filter_map(|one| one.worst);
-        let mut files: Vec<_> = worst.map(disaster).collect();
+        let simplest = estimate.whole.broken.iter().map(|one| one.simplest);
+        let mut files: Vec<_> = worst.chain(simplest).map(disaster).collect();
         let json = report::pretty(&report::years::json(&design.name, &estimate, &repeat));
         files.push(("summary.json".to_string(), json.clone().into_bytes()));
         write_files(&self.out, &files)?;
@@ -189,6 +190,13 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
     let done =
         args.parts.resume(&campaign, |kept| args.simulate((&design, &all), kept, &registry))?;
     let Some(done) = done else { return Ok(()) };
+    for (nth, strata) in (0..).zip(&done) {
+        let seed = args.seed.wrapping_add(nth);
+        if strata.iter().flat_map(|of| &of.sample).any(|run| run.seed != seed) {
+            let why = "a part was changed since it was written; run it again";
+            return Err(bad(&format!("expected episodes of seed {seed}, found others: {why}")));
+        }
+    }
     if (done.len() as u64) < args.runs {
         complain(&format!(
             "interrupted: {} of {} replications are finished",

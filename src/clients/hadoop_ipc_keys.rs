@@ -86,7 +86,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         stock: &[(HADOOP_3_3, ms(0)), (HADOOP_3_4, ms(120_000))],
-        sweep: (ms(0), ms(300_000)),
+        sweep: (ms(5_000), ms(300_000)),
         mechanism: "hadoop-ipc/call",
     }
     /// Limit of waiting connections in a server's kernel.

@@ -142,7 +142,11 @@ fn happened(trace: &Trace, window: Window, track: impl Fn(usize) -> (usize, usiz
     }
     for (id, message) in trace.messages.iter().enumerate() {
         let Some((read_in, read)) = message.read else { continue };
-        let sent = trace.step(message.sent_in).map_or(message.sent, |step| step.at);
+        // An arrow is bound to a slice at each end.
+        let Some(sent) = trace.step(read_in).and(trace.step(message.sent_in)).map(|step| step.at)
+        else {
+            continue;
+        };
         if sent < window.0 || window.1 < read {
             continue;
         }

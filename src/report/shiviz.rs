@@ -18,8 +18,8 @@ type Clock<'a> = BTreeMap<&'a str, u64>;
 /// Its default pattern reads the same lines, should somebody paste them.
 const HEAD: &str = concat!(r"(?<at>\S*) (?<event>.*)\n(?<host>\S*) (?<clock>{.*})", "\n\n");
 
-/// The clocks count the events of this trace alone: a filtered one is as sound as a whole one.
-pub fn log(trace: &Trace) -> String {
+/// The events of a part. Clocks count these alone, and are carried by all messages of the trace.
+pub fn log(trace: &Trace, part: &Trace) -> String {
     // By the event that read it: the event that sent it.
     let sent: BTreeMap<EventId, EventId> = trace
         .messages
@@ -30,10 +30,14 @@ pub fn log(trace: &Trace) -> String {
     let mut clocks: Vec<Clock<'_>> = vec![Clock::new(); trace.lanes.len()];
     let mut senders: BTreeMap<EventId, Clock<'_>> = BTreeMap::new();
     let mut log = HEAD.to_string();
-    for step in &trace.steps {
+    let last = part.steps.last().map(|step| step.event);
+    for step in trace.steps.iter().take_while(|step| Some(step.event) <= last) {
         let name = trace.lanes[step.lane].name.as_str();
         let clock = &mut clocks[step.lane];
-        *clock.entry(name).or_default() += 1;
+        let is_shown = part.step(step.event).is_some();
+        if is_shown {
+            *clock.entry(name).or_default() += 1;
+        }
         let heard = sent.get(&step.event).and_then(|event| senders.get(event));
         for (other, count) in heard.into_iter().flatten() {
             let known = clock.entry(other).or_default();
@@ -42,9 +46,11 @@ pub fn log(trace: &Trace) -> String {
         if sends.contains(&step.event) {
             senders.insert(step.event, clock.clone());
         }
-        let (what, at) = (step.label(), exact(step.at));
-        let clock = serde_json::json!(clock);
-        let _infallible = writeln!(log, "{at} {what}\n{name} {clock}");
+        if is_shown {
+            let (what, at) = (step.label(), exact(step.at));
+            let clock = serde_json::json!(clock);
+            let _infallible = writeln!(log, "{at} {what}\n{name} {clock}");
+        }
     }
     log
 }
@@ -54,11 +60,20 @@ mod tests {
     use super::*;
     use crate::runner::sample;
 
+    /// The client's call reaches jn1 by way of nn1.
+    #[test]
+    fn who_is_left_out_still_passes_the_order_on() {
+        let mut part = sample::trace();
+        part.steps.retain(|step| [1, 3].contains(&step.event.0));
+        let log = log(&sample::trace(), &part);
+        assert!(log.ends_with("jn1 {\"client1\":1,\"jn1\":1}\n"), "{log}");
+    }
+
     /// What the viewer checks when it reads a log: clocks of a process count from 1 without a gap,
     /// and know of no event that is not there.
     #[test]
     fn clocks_are_what_the_viewer_demands() {
-        let log = log(&sample::trace());
+        let log = log(&sample::trace(), &sample::trace());
         let lines: Vec<&str> = log.lines().skip(2).collect();
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
         let mut heard = 0;

@@ -4,10 +4,14 @@
 //! Never here: what a column says of a sample (`compare_table`).
 //! Modelled on: hyperfine's parameter tables.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::compare_table::{Entry, tables};
 use super::paint::{Ink, Paint};
+use super::run_text::plural;
 use crate::campaign::screen::{Effect, Ranking, Way};
 use crate::campaign::summary::Summary;
+use crate::runner::{Record, objectives};
 
 fn width(text: &str) -> usize {
     text.chars().count()
@@ -75,8 +79,9 @@ fn failovers(summary: &Summary, corner: usize, paint: Paint) -> String {
 fn remarks(summary: &Summary, paint: Paint) -> String {
     let mut lines = String::new();
     for cell in &summary.cells {
-        let unharmed = (0 < cell.unharmed)
-            .then(|| format!("in {} runs no fault struck, or too early or late", cell.unharmed));
+        let runs = plural(cell.unharmed as usize, "run");
+        let unharmed =
+            (0 < cell.unharmed).then(|| format!("in {runs} no fault struck, or too early or late"));
         let open = cell.undecided.iter().map(|gap| format!("objective open: {gap}"));
         let missed = cell.missed.iter().map(|one| format!("objective missed: {}", one.claim));
         let doubts = unharmed.into_iter().chain(open).map(|text| (Ink::Doubt, text));
@@ -85,6 +90,22 @@ fn remarks(summary: &Summary, paint: Paint) -> String {
         }
     }
     if lines.is_empty() { lines } else { format!("\n{lines}") }
+}
+
+/// The properties that the runs of a point break, if any: not each has a column.
+pub fn broken<'a>(
+    point: &str,
+    runs: impl Iterator<Item = &'a Record>,
+    paint: Paint,
+) -> Option<String> {
+    let broken = |run: &Record| BTreeSet::from_iter(run.violations.iter().map(|one| one.property));
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for property in runs.flat_map(broken).filter(|name| *name != objectives::PROPERTY) {
+        *counts.entry(property).or_default() += 1;
+    }
+    let each = counts.iter().map(|(name, runs)| format!("{name} in {}", plural(*runs, "run")));
+    let text = format!("broken: {}", Vec::from_iter(each).join(", "));
+    (!counts.is_empty()).then(|| format!("  {point}: {}", paint.with(Ink::Bad, &text)))
 }
 
 /// Knobs by the mean change of a measure (`RTO of hdfs-write`) that a turn over two thirds of their

@@ -16,7 +16,21 @@ use crate::runner::trace::{Step, Trace};
 pub fn trace(record: &Record, trace: &Trace) -> String {
     let mut told: BTreeMap<EventId, Vec<&TimelineLine>> = BTreeMap::new();
     for line in &record.timeline {
-        told.entry(line.event).or_default().push(line);
+        // An outage's beginning is no event of its own: it stands at the last one before it.
+        let before = || {
+            let (earlier, later) =
+                trace.steps.split_at(trace.steps.partition_point(|step| step.at <= line.at));
+            later.first().and(earlier.last()).map(|step| step.event)
+        };
+        let mut outages = record
+            .services
+            .iter()
+            .filter(|one| one.name == line.who)
+            .flat_map(|one| &one.measure.outages);
+        let is_beginning = outages.any(|outage| outage.from == line.at);
+        if let Some(event) = if is_beginning { before() } else { Some(line.event) } {
+            told.entry(event).or_default().push(line);
+        }
     }
     let name = |lane: usize| trace.lanes[lane].name.as_str();
     let widest = trace.lanes.iter().map(|lane| lane.name.chars().count()).max().unwrap_or(0);

@@ -10,8 +10,9 @@ use super::columns::table;
 use super::compare_year::{percent, told};
 use super::decimal::seconds;
 use super::paint::{Ink, Paint};
+use super::run_text::plural;
 use crate::campaign::long_horizon::Lived;
-use crate::campaign::long_horizon::estimate::{Estimate, Mean, Service, Tally};
+use crate::campaign::long_horizon::estimate::{Broken, Estimate, Mean, Service, Tally};
 use crate::campaign::long_horizon::splitting::DEPTH_MAX;
 
 /// The command that repeats an episode.
@@ -50,15 +51,18 @@ pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Pa
     };
     let rows = whole.services.iter().map(|one| {
         let [low, served, high] = one.available_ppm().map(percent);
-        let served = format!("{}{served}", if 0 < one.never_back { "< " } else { "" });
-        let (interval, name) = (format!("{low} to {high}"), one.name.to_string());
-        vec![name, served, interval, away(one), how_often(one.losses), how_often(one.splits)]
+        let (served, interval) = match one.never_back {
+            0 => (served, format!("{low} to {high}")),
+            _ => (format!("< {served}"), format!("below {high}")),
+        };
+        let losses = how_often(one.losses) + if 0 < one.unaudited { " *" } else { "" };
+        vec![one.name.to_string(), served, interval, away(one), losses, how_often(one.splits)]
     });
     let title = format!("a mean year of {design}, from {} episodes", whole.runs);
     let head = ["service", "served", "95 % interval", "away", "writes are lost", "split brain"];
     let mut page = section(&title, &head, rows.collect());
 
-    let rows = strata.iter().map(|(exposure, depth, Tally { episodes, runs, services })| {
+    let rows = strata.iter().map(|(exposure, depth, Tally { episodes, runs, services, .. })| {
         let depth = format!("{depth}{}", if *depth == DEPTH_MAX { " or more" } else { "" });
         let (name, places) = (exposure.hazard.name.clone(), exposure.places.len().to_string());
         let what = [name, places, depth, how_often(*episodes), runs.to_string()];
@@ -69,11 +73,20 @@ pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Pa
     let title = "what each kind of episode adds; depth: failures that concern one role at one time";
     page.push_str(&section(title, &head, rows.collect()));
 
-    for Service { name, never_back, worst, .. } in &whole.services {
+    for Service { name, never_back, unaudited, worst, .. } in &whole.services {
         if 0 < *never_back {
-            page.push_str(&format!("{name} was not back at the end of {never_back} runs\n"));
+            let runs = plural(*never_back, "run");
+            page.push_str(&format!("{name} was not back at the end of {runs}\n"));
+        }
+        if 0 < *unaudited {
+            let runs = plural(*unaudited, "run");
+            page.push_str(&format!("* {name} may lose more: in {runs} not all was read back\n"));
         }
         page.extend(worst.map(|worst| format!("{name} at its worst: {}\n", repeat(worst))));
+    }
+    for Broken { property, episodes, simplest } in &whole.broken {
+        let (often, command) = (how_often(*episodes), repeat(simplest));
+        page.push_str(&format!("{property} breaks, {often}: {command}\n"));
     }
     page
 }
@@ -83,15 +96,18 @@ pub fn json(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value 
     let mean = |of: Mean| json!({ "mean": of.value.abs(), "give_or_take": of.give_or_take });
     let service = |one: &Service<'_>| {
         let [lower, served, upper] = one.available_ppm();
+        let lower = if 0 < one.never_back { 0 } else { lower };
         json!({
             "service": one.name,
             "available_ppm": { "mean": served, "lower": lower, "upper": upper },
             "away_s": { "mean": seconds(one.away), "give_or_take": seconds(one.give_or_take) },
             "never_back_runs": one.never_back,
             "losses_a_year": mean(one.losses),
+            "unaudited_runs": one.unaudited,
             "split_brains_a_year": mean(one.splits),
             "worst": one.worst.map(|run| {
-                json!({ "away_s": seconds(run.costs[one.name].away), "reproduce": repeat(run) })
+                let away = run.harm.costs[one.name].away;
+                json!({ "away_s": seconds(away), "reproduce": repeat(run) })
             }),
         })
     };
@@ -103,10 +119,14 @@ pub fn json(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value 
         let (hazard, places) = (&exposure.hazard.name, exposure.places.len());
         json!({ "hazard": hazard, "places": places, "depth": depth, "year": tally(of) })
     });
+    let broken = estimate.whole.broken.iter().map(|Broken { property, episodes, simplest }| {
+        json!({ "property": property, "a_year": mean(*episodes), "reproduce": repeat(simplest) })
+    });
     json!({
         "schema": "hadr.years/1",
         "design": design,
         "year": tally(&estimate.whole),
+        "broken": broken.collect::<Vec<_>>(),
         "strata": strata.collect::<Vec<_>>(),
     })
 }

@@ -369,7 +369,7 @@ fn faults_that_are_set_strike_or_are_refused() {
         |over| outcome(&["sweep", &design, &kill, "--runs", "1", "--over", over, "--out", &out]);
     assert_eq!(sweep("fault.0.at=1s,2s").2, 0);
     let (text, _, status) = sweep("fault.0.at=1s,2h");
-    assert!(status == 3 && text.contains("2h: in 1 runs no fault struck"), "{text}");
+    assert!(status == 3 && text.contains("2h: in 1 run no fault struck"), "{text}");
 }
 
 #[test]

@@ -501,8 +501,6 @@ const ENDS: &[(&str, &str)] = &[
     ("ipc.server.listen.queue.size", "1"),
     ("leader.maxTimeToWaitForEpoch", "1"),
     ("metastore.housekeeping.leader.hostname", "nobody"),
-    ("maxClientCnxns", "1"),
-    ("maxSessionTimeout", "5000"),
 ];
 
 fn keys(registry: &Registry) -> Vec<(&'static str, &'static dyn Key)> {

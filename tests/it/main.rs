@@ -42,6 +42,7 @@ mod stored;
 mod sweeps;
 mod theory;
 mod tidy;
+mod told;
 mod two_clusters;
 mod unfinished;
 mod unsaid;

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr::campaign::long_horizon::episode::{Episode, Exposure};
 use hadr::campaign::long_horizon::estimate::estimate;
-use hadr::campaign::long_horizon::{Cost, costs, replicate};
+use hadr::campaign::long_horizon::{Cost, Harm, harm, replicate};
 use hadr::engine::time::SimDuration;
 use hadr::runner::{Session, Watch};
 use hadr::scenario::hazards::{HAZARDS, Hazard};
@@ -79,7 +79,7 @@ fn ensemble(hazards: &str) -> (Case, Vec<Exposure>) {
 }
 
 /// Services "1" to "3" are away while so many hosts are down.
-fn by_rule(episode: &Episode) -> BTreeMap<String, Cost> {
+fn by_rule(episode: &Episode) -> Harm {
     let failures = || episode.failures.iter();
     let turns: BTreeSet<_> = failures().flat_map(|one| [one.from, one.until]).collect();
     let mut costs = BTreeMap::<String, Cost>::new();
@@ -89,7 +89,7 @@ fn by_rule(episode: &Episode) -> BTreeMap<String, Cost> {
             costs.entry(hosts.to_string()).or_default().away += until.saturating_sub(*from);
         }
     }
-    costs
+    Harm { costs, ..Harm::default() }
 }
 
 #[test]
@@ -127,8 +127,12 @@ fn an_ensemble_is_away_while_the_chain_has_no_quorum() {
     let (Case { scenario, registry }, all) = ensemble(&hazard("20d", "30m", 0));
     let warm = Session::warm_up(scenario, registry, (0, Watch::default())).unwrap();
     let overlaps = |episode: &Episode| match episode.failures.len() {
-        1 => BTreeMap::new(),
-        _ => costs(&warm, &all, episode).into_iter().chain(by_rule(episode)).collect(),
+        1 => Harm::default(),
+        _ => {
+            let mut both = harm(&warm, &all, episode);
+            both.costs.extend(by_rule(episode).costs);
+            both
+        }
     };
     let done: Vec<_> = (0..40).map(|seed| replicate(&all, seed, overlaps)).collect();
     let services = estimate(&all, &done).whole.services;

@@ -35,6 +35,19 @@ pub struct Tally<'a> {
     pub runs: usize,
     /// In order of their names.
     pub services: Vec<Service<'a>>,
+    /// Likewise.
+    pub broken: Vec<Broken<'a>>,
+}
+
+/// A property that some episodes break.
+#[derive(Clone, Debug)]
+pub struct Broken<'a> {
+    /// Its name.
+    pub property: &'a str,
+    /// How many of them a year has.
+    pub episodes: Mean,
+    /// The one with the fewest failures.
+    pub simplest: &'a Lived,
 }
 
 /// One service in a year.
@@ -50,6 +63,8 @@ pub struct Service<'a> {
     pub never_back: usize,
     /// Episodes that lose acknowledged writes.
     pub losses: Mean,
+    /// Runs in which no loss was seen, and not all writes were read back: then there may be more.
+    pub unaudited: usize,
     /// Episodes with split brain of grade 2 or 3.
     pub splits: Mean,
     /// The run in which it fared worst, if it noticed any.
@@ -77,7 +92,7 @@ pub fn estimate<'a>(all: &'a [Exposure], replications: &'a [Replication]) -> Est
     let lasting: f64 = strata().map(|of| rate(of) * float(of.length.as_nanos())).sum();
     let calm_ns = float(YEAR.as_nanos()) / (1.0 + lasting / float(replications.len() as u64));
     let runs = strata().flat_map(|of| &of.sample);
-    let services = runs.flat_map(|run| run.costs.keys().map(String::as_str)).collect();
+    let services = runs.flat_map(|run| run.harm.costs.keys().map(String::as_str)).collect();
     let of = |only: Option<(usize, usize)>| {
         let counts = |of: &&Stratum<Lived>| only.is_none_or(|only| only == (of.exposure, of.depth));
         let weigh = |one: &'a Replication| {
@@ -99,20 +114,28 @@ fn tally<'a>(weighed: &Weighed<'a>, services: &BTreeSet<&'a str>) -> Tally<'a> {
     };
     let runs = || weighed.iter().flatten().flat_map(|(_, of)| &of.sample);
     let service = |name: &&'a str| {
-        let cost = |run: &Lived| run.costs.get(*name).copied().unwrap_or_default();
+        let cost = |run: &Lived| run.harm.costs.get(*name).copied().unwrap_or_default();
         let away = a_year(&|run| cost(run).away.as_nanos());
-        let harm = |Cost { away, at_least, loses, splits }| (at_least, splits, loses, away);
-        let noticed = runs().filter(|run| cost(run) != Cost::default());
+        let harm = |Cost { away, at_least, loses, splits, .. }| (at_least, splits, loses, away);
+        let noticed = runs().filter(|run| harm(cost(run)) != harm(Cost::default()));
         Service {
             name,
             away: span(away.value),
             give_or_take: span(away.give_or_take),
             never_back: runs().filter(|run| cost(run).at_least).count(),
             losses: a_year(&|run| cost(run).loses.into()),
+            unaudited: runs().filter(|run| cost(run).unaudited && !cost(run).loses).count(),
             splits: a_year(&|run| cost(run).splits.into()),
             worst: noticed.max_by_key(|run| harm(cost(run))),
         }
     };
     let services = services.iter().map(service).collect();
-    Tally { episodes: a_year(&|_| 1), runs: runs().count(), services }
+    let properties = BTreeSet::from_iter(runs().flat_map(|run| &run.harm.broken));
+    let broken = properties.into_iter().filter_map(|property| {
+        let breaks = |run: &Lived| run.harm.broken.contains(property);
+        let simplest =
+            runs().filter(|run| breaks(run)).min_by_key(|run| run.episode.failures.len())?;
+        Some(Broken { property, episodes: a_year(&|run| breaks(run).into()), simplest })
+    });
+    Tally { episodes: a_year(&|_| 1), runs: runs().count(), services, broken: broken.collect() }
 }

@@ -12,7 +12,7 @@ pub mod episode;
 pub mod estimate;
 pub mod splitting;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use self::episode::{Episode, Exposure};
@@ -35,8 +35,19 @@ pub struct Cost {
     pub at_least: bool,
     /// Acknowledged writes are gone.
     pub loses: bool,
+    /// Some were not read back.
+    pub unaudited: bool,
     /// Two processes served as the only one: split brain of grade 2 or 3.
     pub splits: bool,
+}
+
+/// What an episode did.
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Harm {
+    /// By service.
+    pub costs: BTreeMap<String, Cost>,
+    /// Names of properties.
+    pub broken: BTreeSet<String>,
 }
 
 /// An episode that was run.
@@ -46,25 +57,21 @@ pub struct Lived {
     pub episode: Episode,
     /// Of its run.
     pub seed: u64,
-    /// By service.
-    pub costs: BTreeMap<String, Cost>,
+    /// What it did.
+    pub harm: Harm,
 }
 
 /// The strata that one seed reached.
 pub type Replication = Vec<Stratum<Lived>>;
 
 /// Draws episodes, and asks what each costs.
-pub fn replicate(
-    all: &[Exposure],
-    seed: u64,
-    costs: impl Fn(&Episode) -> BTreeMap<String, Cost>,
-) -> Replication {
+pub fn replicate(all: &[Exposure], seed: u64, harm: impl Fn(&Episode) -> Harm) -> Replication {
     let strata = all.iter().enumerate().flat_map(|(nth, exposure)| {
         // What happens often weighs most in the variance.
         let a_year = YEAR.as_nanos() / exposure.every().as_nanos();
         split(all, nth, a_year.isqrt().clamp(1, SAMPLE_MAX), seed)
     });
-    let live = |episode| Lived { costs: costs(&episode), episode, seed };
+    let live = |episode| Lived { harm: harm(&episode), episode, seed };
     let run = |Stratum { exposure, depth, share, length, sample }: Stratum<Episode>| Stratum {
         exposure,
         depth,
@@ -81,20 +88,24 @@ pub fn horizon(design: &Scenario, episode: &Episode) -> SimDuration {
 }
 
 /// Runs an episode from a design that is warm.
-pub fn costs(warm: &Session, all: &[Exposure], episode: &Episode) -> BTreeMap<String, Cost> {
+pub fn harm(warm: &Session, all: &[Exposure], episode: &Episode) -> Harm {
     let mut scenario = warm.scenario().clone();
     scenario.run.horizon = horizon(&scenario, episode);
     scenario.faults.extend(episode.faults(all));
-    let Record { services, split_brain, .. } = warm.clone().under(Arc::new(scenario)).finish();
+    scenario.objectives.clear();
+    let Record { services, split_brain, violations, .. } =
+        warm.clone().under(Arc::new(scenario)).finish();
     let cost = |ServiceRecord { name, measure, .. }| {
         let mut behind = split_brain.iter().filter(|one| one.services.contains(&name));
         let cost = Cost {
             away: measure.unavailable,
             at_least: measure.rto.censored(),
             loses: measure.loss.is_some_and(|loss| 0 < loss.lost_ops),
+            unaudited: measure.loss.is_some_and(|loss| 0 < loss.unaudited),
             splits: behind.any(|one| 2 <= one.found.grade()),
         };
         (name, cost)
     };
-    services.into_iter().map(cost).collect()
+    let broken = violations.iter().map(|one| one.property.to_string()).collect();
+    Harm { costs: services.into_iter().map(cost).collect(), broken }
 }

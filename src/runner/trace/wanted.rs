@@ -81,7 +81,8 @@ impl Trace {
         self.paths.get(service).into_iter().flatten().map(|leg| leg.event).collect()
     }
 
-    /// Causes and gates, and theirs.
+    /// Causes and gates, and theirs. A fault mostly works by what it keeps from happening, which is
+    /// nobody's cause: all earlier ones are in it.
     fn past_of(&self, event: EventId) -> Result<OrdSet<EventId>, String> {
         if self.step(event).is_none() {
             let last = self.steps.last().map_or(0, |step| step.event.0);
@@ -95,6 +96,8 @@ impl Trace {
                 open.extend([step.cause, step.gate]);
             }
         }
+        let earlier = self.steps.iter().take_while(|step| step.event < event);
+        past.extend(earlier.filter(|step| step.kind == "fault").map(|step| step.event));
         Ok(past)
     }
 }

@@ -128,7 +128,7 @@ key_table! {
         name: "hms_event_polling_interval_s",
         unit: Secs,
         stock: &[(IMPALA_5_0, ms(500))],
-        sweep: (s(0), s(60)),
+        sweep: (s(1), s(60)),
         mechanism: "impala/events",
     }
     /// Whether a catalogd that becomes active forgets all that it knows.

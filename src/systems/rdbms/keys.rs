@@ -131,7 +131,7 @@ key_table! {
         unit: Secs,
         read_as: Long,
         stock: &[(MYSQL_8_4, s(0))],
-        sweep: (s(0), s(60)),
+        sweep: (s(1), s(60)),
         mechanism: "rdbms/group",
     }
     /// How often a member that was expelled tries to belong again, five minutes apart.

@@ -105,7 +105,7 @@ key_table! {
         name: "hadr.masterha.power-off",
         unit: Millis,
         stock: &[(MARIADB_10_11, s(7))],
-        sweep: (s(0), s(60)),
+        sweep: (s(1), s(60)),
         mechanism: "rdbms/masterha",
     }
     /// A login by ssh and a command of MHA.

@@ -55,7 +55,7 @@ key_table! {
         name: "connectToLearnerMasterLimit",
         unit: Plain,
         stock: &[(ZOOKEEPER_3_8, 0)],
-        sweep: (0, 100),
+        sweep: (1, 100),
         mechanism: "zookeeper/quorum",
     }
     /// Shortest session that a server grants; milliseconds; 0 (upstream's -1) means 2 ticks.
@@ -64,7 +64,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         stock: &[(ZOOKEEPER_3_8, ms(0))],
-        sweep: (ms(0), ms(60_000)),
+        sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/sessions",
     }
     /// Longest session that a server grants; milliseconds; 0 (upstream's -1) means 20 ticks.
@@ -73,7 +73,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         stock: &[(ZOOKEEPER_3_8, ms(0))],
-        sweep: (ms(0), ms(600_000)),
+        sweep: (ms(5_000), ms(600_000)),
         mechanism: "zookeeper/sessions",
     }
     /// Most connections of one client host to one server; 0 is no limit.
@@ -81,7 +81,7 @@ key_table! {
         name: "maxClientCnxns",
         unit: Plain,
         stock: &[(ZOOKEEPER_3_8, 60)],
-        sweep: (0, 1_000),
+        sweep: (1, 1_000),
         mechanism: "zookeeper/client-port",
     }
     /// Whether the leader serves clients: yes or no.
@@ -107,7 +107,7 @@ key_table! {
         name: "quorumCnxnTimeoutMs",
         unit: Millis,
         stock: &[(ZOOKEEPER_3_8, ms(0))],
-        sweep: (ms(0), ms(60_000)),
+        sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/election-port",
     }
     /// Transactions after which a server writes a snapshot and rolls its log, a random half to
@@ -303,7 +303,7 @@ key_table! {
         name: "leader.maxTimeToWaitForEpoch",
         unit: Millis,
         stock: &[(ZOOKEEPER_3_8, ms(0))],
-        sweep: (ms(0), ms(60_000)),
+        sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/quorum",
     }
     /// First pause before votes are sent again; doubles each time; milliseconds.
@@ -357,7 +357,7 @@ key_table! {
         name: "electionPortBindRetry",
         unit: Plain,
         stock: &[(ZOOKEEPER_3_8, 3)],
-        sweep: (0, 99),
+        sweep: (1, 99),
         mechanism: "zookeeper/election-port",
     }
 }

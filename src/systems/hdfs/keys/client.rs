@@ -239,7 +239,7 @@ key_table! {
         name: "hadr.client.files-kept",
         unit: Plain,
         stock: &[(HADOOP_3_4, 0)],
-        sweep: (0, 10),
+        sweep: (1, 10),
         mechanism: "hdfs/pipeline",
     }
 }

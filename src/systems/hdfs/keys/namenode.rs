@@ -278,7 +278,7 @@ key_table! {
         name: "dfs.image.transfer.bandwidthPerSec",
         unit: Bytes,
         stock: &[(HADOOP_3_4, 52_428_800)],
-        sweep: (0, 1_073_741_824),
+        sweep: (1_048_576, 1_073_741_824),
         mechanism: "hdfs/image-transfer",
     }
     /// The same for an image that `-bootstrapStandby` asks for.
@@ -286,7 +286,7 @@ key_table! {
         name: "dfs.image.transfer-bootstrap-standby.bandwidthPerSec",
         unit: Bytes,
         stock: &[(HADOOP_3_4, 0)],
-        sweep: (0, 52_428_800),
+        sweep: (1_048_576, 52_428_800),
         mechanism: "hdfs/image-transfer",
     }
     /// Share of blocks that must be reported before safe mode may end.
@@ -429,7 +429,7 @@ key_table! {
         unit: Millis,
         read_as: Long,
         stock: &[(HADOOP_3_4, ms(3_600_000))],
-        sweep: (ms(0), ms(86_400_000)),
+        sweep: (ms(1_000), ms(86_400_000)),
         mechanism: "hdfs/edit-log",
     }
     /// How long an answer is kept for repeated calls; milliseconds.

@@ -1,0 +1,88 @@
+//! Told: what a run has seen is not lost on the way to a table or a trace.
+//!
+//! Here: an ensemble that drops writes, as `run`, `years`, `sweep` and `trace` show it.
+//! Never here: whether estimates are right (`years`); gates of CI (`gates`).
+//! Modelled on: DESIGN 7.
+
+use serde_json::Value;
+
+use crate::cli::{Folder, outcome};
+
+/// Nothing is synced, and all servers hang on one cable.
+const DESIGN: &str = "run = { warm_up = '20s', jitter = '0s', stability = '10s', horizon = '5m' }\n\
+    topology.roles.zookeeper = 3\n\
+    topology.site = [{ name = 'dc1', racks = ['a'] }]\n\
+    topology.domain = [{ name = 'pdu', holds = ['host:zk1', 'host:zk2', 'host:zk3'] }]\n\
+    config.zookeeper = { forceSync = 'no', tickTime = 2000 }\n\
+    workload = [{ service = 'zk-write', clients = 1, pace = '200ms' }]\n";
+const BLACKOUT: &str =
+    "[[fault]]\nkind = 'power-loss'\ntarget = 'domain:pdu'\nat = '25s'\nfor = '5s'\n";
+
+fn files(folder: &Folder) -> [String; 3] {
+    let out = folder.path("out").display().to_string();
+    [folder.file("design.toml", DESIGN), folder.file("blackout.toml", BLACKOUT), out]
+}
+
+/// The client counts by versions what the oracle of the log counts by transactions.
+#[test]
+fn a_later_write_does_not_cover_those_that_were_dropped() {
+    let folder = Folder::new();
+    let [design, blackout, _] = files(&folder);
+    let (text, why, _) = outcome(&["run", &design, "--under", &blackout, "--format=json"]);
+    let run: Value = serde_json::from_str(&text).expect(&why);
+    let number = |after| -> u64 {
+        let (_, rest) = text.split_once(after).expect(&text);
+        rest.split(|c: char| !c.is_ascii_digit()).next().unwrap().parse().unwrap()
+    };
+    let dropped = number("acknowledged up to ") - number("dropped everything after ");
+    assert_eq!(run["services"]["zk-write"]["lost_acked"], dropped, "{text}");
+}
+
+#[test]
+fn years_name_what_breaks_and_mark_what_they_did_not_see() {
+    let folder = Folder::new();
+    let [design, _, out] = files(&folder);
+    let hazard = "name = 'h'\nof = 'domain'\nkind = 'power-loss'\nevery = '300d'\nrepair = '5s'";
+    let hazards = folder.file("hazards.toml", &format!("[[hazard]]\n{hazard}"));
+    let years = ["years", &design, "--hazards", &hazards, "--runs=2", "--out", &out];
+    let (text, ..) = outcome(&years);
+    let line = text.lines().find(|line| line.starts_with("log/committed-survives breaks"));
+    let command =
+        line.and_then(|line| line.split_once(": hadr ")).expect(&text).1.replace('\'', "");
+    assert!(outcome(&Vec::from_iter(command.split(' '))).0.contains("log/committed-survives"));
+    let (text, ..) = outcome(&[&years[..], &["--set=run.horizon=15s"]].concat());
+    assert!(text.contains("below 99.") && text.contains("not seen *"), "{text}");
+}
+
+#[test]
+fn a_sweep_tells_what_broke_and_what_never_struck() {
+    let folder = Folder::new();
+    let [design, blackout, out] = files(&folder);
+    let sweep =
+        |more: &[&str]| outcome(&[&["sweep", "--runs=1", "--out", &out, &design], more].concat());
+    let over = "--over=config.zookeeper.forceSync=no,yes";
+    let (text, _, status) = sweep(&[&blackout, over]);
+    assert!(status == 0 && text.contains("no: broken") && !text.contains("yes: broken"), "{text}");
+    assert!(sweep(&[&blackout, "--screen"]).0.contains("log/committed-survives in "));
+    assert!(sweep(&[over]).1.contains("nothing fails"));
+    let idle = BLACKOUT.replace("at = '25s'", "on = { mark = 'zk/reconfiguring' }");
+    let (_, why, status) = sweep(&[&folder.file("two.toml", &(idle + BLACKOUT)), over]);
+    assert!(status == 3 && why.contains("never struck"), "{why}");
+}
+
+#[test]
+fn a_trace_has_the_fault_and_the_outage_where_they_were() {
+    let folder = Folder::new();
+    let [design, blackout, _] = files(&folder);
+    let trace =
+        |more: &[&str]| outcome(&[&["trace", &design, "--under", &blackout], more].concat());
+    let (text, ..) = trace(&[]);
+    let (before, _) = text.split_once("begin to fail").expect(&text);
+    let event =
+        |text: &str| text.lines().rfind(|line| line.contains('←')).unwrap().trim().to_string();
+    assert!(event(before).starts_with("45."), "{}", event(before));
+    let last = event(&text);
+    let number = last.split_whitespace().nth(1).unwrap().trim_start_matches('#');
+    assert!(trace(&["--past", number]).0.contains("loses power"));
+    assert_eq!(trace(&["--diff", &design]).2, 0, "both are under the disaster");
+}
