@@ -137,7 +137,8 @@ masks it: the consequence comes without that fault too, or the other one's advic
 it comes only once that is carried out (nobody is replaced too soon where nobody is active). It
 goes without its scenario where the files lack what that needs: a NameNode, say, beside a zoo.cfg;
 and in a design that speaks of one of its clients by name, or has only an observer beside its
-NameNode. A misspelt or overruled line has one only
+NameNode. None makes tables where the JDBC address leaves some databases out.
+A misspelt or overruled line has one only
 if it sets a timer that every failover feels (the session, the pace of health checks or of tailing,
 the time-out of a connect): the run must be that of the value that counts, and another one once the
 line is heard. That Hadoop passes the line over, the run takes from the import.

@@ -271,7 +271,12 @@ const WHERE: &[(&str, &[&str])] = &[
     ),
     (
         "database-fenced",
-        &["hadr.database.address-move", "hikaricp.maxLifetime", "javax.jdo.option.ConnectionURL"],
+        &[
+            "hadr.database.address-move",
+            "hadr.metastore.databases",
+            "hikaricp.maxLifetime",
+            "javax.jdo.option.ConnectionURL",
+        ],
     ),
     (
         "replica-silent",
@@ -492,6 +497,7 @@ const ENDS: &[(&str, &str)] = &[
     ("backup", "hms2"),
     ("hadr.client.namenode", "nn1"),
     ("hadr.server.poses-as", "zk3"),
+    ("hadr.metastore.databases", "db1"),
     ("hadr.zkfc.servers", "zk1"),
     ("hadr.distcp.source", "b"),
     ("hadr.fsimage-backup.period", "20s"),

@@ -217,9 +217,13 @@ pub(super) fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
     if read_timeout(&url.text).is_some() {
         return None;
     }
+    let has_front =
+        design.of_role("database-proxy").chain(design.of_role("database-address")).next().is_some();
     // Longer than innodb_lock_wait_timeout: who waits for a lock hears so from the database.
     let instead = match url.text.starts_with("jdbc:postgresql:") {
         true => "jdbc:postgresql://DATABASE/hive?socketTimeout=60",
+        // Each new connection tries the lost host first, for as long as the pool waits.
+        false if !has_front => "jdbc:mysql://DATABASE/hive?socketTimeout=60000&connectTimeout=5000",
         false => "jdbc:mysql://DATABASE/hive?socketTimeout=60000",
     };
     let finding = Finding::about(&NO_READ_TIMEOUT, design.written(&url)).says(

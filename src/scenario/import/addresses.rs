@@ -31,11 +31,10 @@ pub(super) fn are_readable(
     has_controller: bool,
 ) -> Result<(), Wrong> {
     for (key, lack) in OF_NAMENODE.iter().chain(OF_CONTROLLER.iter().filter(|_| has_controller)) {
-        if let Some(set) = keys.scoped(key, &suffixes).filter(|set| !set.value.contains("${"))
+        if let Some(set) = keys.scoped(key, &suffixes).filter(|set| !is_template(&set.value))
             && let Some(expected) = lack(&set.value)
         {
-            let (name, value) = (shortened(&set.name), shortened(&set.value));
-            let claim = format!("{name}: Hadoop cannot read \"{value}\"");
+            let claim = format!("{}: Hadoop cannot read this value", shortened(&set.name));
             return Err(Wrong::at(set.place, claim).hint(format!("expected {expected}")));
         }
     }
@@ -55,6 +54,11 @@ pub(super) fn has_no_port(keys: &Resources, nameservice: &str) -> Result<(), Wro
     Err(Wrong::at(set.place, claim).hint(format!("expected {bare}")))
 }
 
+/// Somebody fills a part of it in before a daemon reads it.
+pub(super) fn is_template(value: &str) -> bool {
+    ["$", "{{", "<%"].iter().any(|mark| value.contains(mark))
+}
+
 pub(super) fn is_port(text: &str) -> bool {
     text.parse::<u16>().is_ok()
 }
@@ -68,7 +72,7 @@ fn socket(address: &str) -> Option<&'static str> {
     if address.is_empty() || !port_of(address).is_none_or(is_port) {
         return Some("host:port, with a port below 65536");
     }
-    address.contains('_').then_some("a host without _ in its name")
+    address.contains('_').then_some("a host without _ in its name; a template? render it first")
 }
 
 fn journals(uri: &str) -> Option<&'static str> {

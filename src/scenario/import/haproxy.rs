@@ -21,6 +21,14 @@ pub(super) struct Section {
     pub(super) settings: BTreeMap<String, Line>,
     /// Those to which it hands connections.
     pub(super) backends: Vec<String>,
+    /// Ports at which clients reach it; of a backend, those of its first frontend.
+    pub(super) binds: Vec<String>,
+    /// Of a frontend: its `default_backend`.
+    pub(super) default: Option<String>,
+    /// Of a backend: its frontend has another one for that.
+    pub(super) is_conditional: bool,
+    /// A dialogue, a program or an agent says whether a server is up.
+    pub(super) has_own_check: bool,
 }
 
 impl Section {
@@ -72,6 +80,9 @@ const PARAMETERS: [&str; 4] = ["inter", "fall", "rise", "on-marked-down"];
 
 /// The one key that a frontend has, and a backend has not.
 const TIMEOUT_CLIENT: &str = "timeout client";
+
+/// Of one section; each of its backends has a copy.
+const BINDS_MAX: usize = 16;
 
 /// Reads a configuration.
 pub(super) fn read(source: usize, text: &str) -> Balancers {
@@ -137,6 +148,9 @@ impl Reader {
         for frontend in &mut self.frontends {
             let timeout = frontend.settings.get(TIMEOUT_CLIENT).cloned();
             for backend in frontend.backends.iter().filter_map(|name| left.remove(name)) {
+                backend.is_conditional =
+                    frontend.default.is_some() && frontend.default != name(backend);
+                backend.binds.clone_from(&frontend.binds);
                 frontend.settings.remove(TIMEOUT_CLIENT);
                 backend.settings.remove(TIMEOUT_CLIENT);
                 backend.settings.extend(timeout.clone().map(|line| (line.key.clone(), line)));
@@ -148,6 +162,8 @@ impl Reader {
     }
 
     fn line(&mut self, words: &[&str], place: Place) {
+        self.section.has_own_check |= words.starts_with(&["tcp-check", "expect"])
+            || words.iter().any(|word| ["external-check", "agent-check"].contains(word));
         match words {
             [] => {}
             [first, ..] if SECTIONS.contains(first) => {
@@ -175,6 +191,9 @@ impl Reader {
             }
             ["default_backend" | "use_backend", name, ..] if self.is_in("frontend") => {
                 self.section.backends.push((*name).to_string());
+                if words[0] == "default_backend" {
+                    self.section.default = Some((*name).to_string());
+                }
             }
             ["timeout", "client", span] if self.is_in("backend") => {
                 let line = Line::new(TIMEOUT_CLIENT, *span, place);
@@ -187,7 +206,14 @@ impl Reader {
             ["timeout", what @ ("connect" | "client" | "server"), span] => {
                 self.set(&format!("timeout {what}"), span, place);
             }
-            ["mode", "tcp"] | ["balance", "roundrobin"] | ["bind", ..] => {}
+            ["bind", addresses, ..] => {
+                let ports = addresses.split(',').filter_map(|one| one.rsplit(':').next());
+                self.section
+                    .binds
+                    .extend(ports.flat_map(str::parse).map(|port: u16| port.to_string()));
+                self.section.binds.truncate(BINDS_MAX);
+            }
+            ["mode", "tcp"] | ["balance", "roundrobin"] => {}
             ["timeout" | "option", what, rest @ ..] => {
                 let key = format!("{} {what}", words[0]);
                 self.found.unread.push(Line::new(key, rest.join(" "), place));

@@ -23,12 +23,25 @@ const DISCOVERY: [&str; 2] =
     ["metastore.service.discovery.mode", "hive.metastore.service.discovery.mode"];
 const CONNECTION_URL: &str = "javax.jdo.option.ConnectionURL";
 
-/// Adds Metastores and their database to a cluster. `behind` are the hosts of either that stand
-/// behind a balancer: whatever other address clients have is the balancer's.
+/// Servers that other files name: whatever other address clients have is a balancer's.
+pub(super) struct Behind<'a> {
+    pub(super) hosts: &'a [String],
+    /// Ports of the balancer alone, which may stand on one of these hosts.
+    pub(super) binds: Vec<String>,
+}
+
+impl Behind<'_> {
+    fn is_server(&self, host: &String, address: &str) -> bool {
+        let is_bound = self.binds.iter().any(|port| Some(&**port) == host_and_port(address).1);
+        self.hosts.is_empty() || self.hosts.contains(host) && !is_bound
+    }
+}
+
+/// Adds Metastores and their database to a cluster.
 pub(super) fn add(
     cluster: Cluster,
     keys: &mut Resources,
-    (table, [behind, databases]): (&HostTable, [&[String]; 2]),
+    (table, [behind, databases]): (&HostTable, [&Behind<'_>; 2]),
 ) -> Result<Cluster, Wrong> {
     hedging(keys);
     let mut deriver = Deriver::of(cluster, keys, table);
@@ -51,10 +64,10 @@ pub(super) fn add(
     for uri in uris {
         let address = uri.split_once("://").map_or(uri.as_str(), |(_, address)| address);
         let host = deriver.host_of(address, key)?;
-        let is_server = behind.is_empty() || behind.contains(&host);
+        let is_server = behind.is_server(&host, address);
         deriver.run(&host, Run::of(if is_server { METASTORE } else { METASTORE_PROXY }));
     }
-    if !behind.is_empty() && deriver.cluster.count(METASTORE_PROXY) == 0 {
+    if !behind.hosts.is_empty() && deriver.cluster.count(METASTORE_PROXY) == 0 {
         let note = "the Metastores themselves: clients pass the balancer by, and it is left out";
         deriver.note(deriver.place(key), note);
     }
@@ -78,6 +91,20 @@ fn hedging(keys: &mut Resources) {
 pub(super) fn called(keys: &Resources) -> usize {
     let set = URIS.iter().find_map(|key| keys.set.get(*key));
     set.map_or(0, |set| list(&set.value).len())
+}
+
+/// The first port at which Metastores are called, and that of their database.
+pub(super) fn ports(keys: &Resources) -> [Option<String>; 2] {
+    let uris = URIS.iter().find_map(|key| keys.set.get(*key));
+    [uris, keys.set.get(CONNECTION_URL)].map(|set| {
+        let first = set?.value.split_once("://")?.1.split(['/', ';', '?', ',']).next()?;
+        host_and_port(first).1.map(str::to_string)
+    })
+}
+
+/// Where the JDBC address stands, if it names a server.
+pub(super) fn address_of_database(keys: &Resources) -> Option<Place> {
+    keys.set.get(CONNECTION_URL).filter(|set| servers_of(&set.value).is_some()).map(|set| set.place)
 }
 
 /// `jdbc:mysql://host:3306,host/name?option`: its product, and hosts with their ports.
@@ -131,7 +158,7 @@ impl Deriver<'_> {
         Ok(())
     }
 
-    fn databases(&mut self, is_local: bool, behind: &[String]) -> Result<(), Wrong> {
+    fn databases(&mut self, is_local: bool, behind: &Behind<'_>) -> Result<(), Wrong> {
         let url = self.keys.take(CONNECTION_URL).unwrap_or_default();
         self.driver(&url, self.place(CONNECTION_URL))?;
         if is_local && (url.is_empty() || url.starts_with("jdbc:derby:")) {
@@ -161,7 +188,7 @@ impl Deriver<'_> {
         let mut primary = None;
         for server in servers {
             let host = self.host_of(host_and_port(&server).0, CONNECTION_URL)?;
-            let is_server = behind.is_empty() || behind.contains(&host);
+            let is_server = behind.is_server(&host, &server);
             self.run(&host, Run::of(if is_server { DATABASE } else { DATABASE_PROXY }));
             if is_server {
                 self.cluster.put_first(DATABASE, primary.get_or_insert(host));

@@ -10,6 +10,8 @@ use super::super::complaint::{Place, Wrong, shortened};
 
 /// Names in one list. They are compared with each other: thousands are a mistake, or an attack.
 pub(super) const NAMES_MAX: usize = 1_024;
+/// Of a name in the DNS.
+const NAME_BYTES_MAX: usize = 253;
 
 /// Names of hosts, and where they stand: lines of `/etc/hosts` (`10.0.0.1 nn1 nn1.example`) or of
 /// Hadoop's topology table (`nn1 /dc1/rack1`).
@@ -42,6 +44,10 @@ impl HostTable {
                         [site, rack @ ..] => ((*site).to_string(), rack.join("-")),
                     };
                     table.places.insert(host.to_ascii_lowercase(), at);
+                }
+                [_, name, ..] if NAME_BYTES_MAX < name.len() => {
+                    let wrong = Wrong::at(place, format!("\"{}\" is no host", shortened(name)));
+                    return Err(wrong.hint(format!("expected at most {NAME_BYTES_MAX} bytes")));
                 }
                 [address, name, others @ ..] => {
                     // An address may have several lines; these addresses are no one host's.
@@ -86,7 +92,7 @@ impl HostTable {
         let host = self.name(written.trim()).replace(':', "-");
         let fits = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
         let is_token = host.starts_with("__") && host.ends_with("__");
-        if host.is_empty() || host.len() > 253 || is_token || !host.chars().all(fits) {
+        if host.is_empty() || NAME_BYTES_MAX < host.len() || is_token || !host.chars().all(fits) {
             return Err(Wrong::at(place, format!("\"{}\" is no host", shortened(written.trim())))
                 .hint("a template? render it first"));
         }

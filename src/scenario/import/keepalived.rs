@@ -181,12 +181,19 @@ impl Keepalived {
     fn keyword(&mut self, section: &mut Section, one: &Statement, holds: bool) {
         let key = if one.key() == "lvs_sched" { "lb_algo" } else { one.key() };
         let is_switch = SWITCHES.contains(&key);
-        let value = if is_switch { "true".to_string() } else { one.rest() };
+        let value = match (key, one.rest()) {
+            _ if is_switch => "true".to_string(),
+            // Weights are told as unread, and with equal ones it is the same.
+            ("lb_algo", name) if name == "wrr" => "rr".to_string(),
+            (_, value) => value,
+        };
         let differs = section.settings.get(key).is_none_or(|line| line.value != value);
         match key {
             "protocol" if value == "TCP" => {}
             "lb_kind" | "lvs_method" if value == "DR" => {}
             "weight" if value == "1" => {}
+            // A scenario's key of this name takes a process.
+            "sorry_server" => self.unread.push(section.unread(&Line::new(key, value, one.place))),
             _ if is_switch || VIRTUAL_SERVER.contains(&key) => {
                 if holds {
                     section.settings.insert(key.to_string(), Line::new(key, value, one.place));

@@ -163,6 +163,7 @@ pub fn import(
                 .map(|(source, text)| keepalived::read(*source, text))
                 .transpose()?,
             flags: read_all(&flags, read_flags)?,
+            derived: Vec::new(),
         };
         let mut cluster = match !stack.is_empty() && keys.set.is_empty() && servers.is_none() {
             true => Cluster::default(),
@@ -189,6 +190,7 @@ pub fn import(
             ("postgresql", stack.patroni.map(patroni::settings).unwrap_or_default()),
             ("haproxy", [balanced, unread].concat()),
             ("keepalived", keepalived.unwrap_or_default()),
+            ("hive", stack.derived),
             ("impala", stack.flags.unwrap_or_default()),
             ("zookeeper", lines.unwrap_or_default()),
         ];

@@ -4,12 +4,14 @@
 //! Never here: how YAML is written (`yaml`), what a setting does.
 //! Modelled on: Patroni 4.0, "YAML Configuration Settings".
 
+use std::collections::BTreeMap;
+
 use super::super::complaint::{Place, Wrong};
 use super::cluster::{Cluster, Run, ZOOKEEPER};
 use super::hive::DATABASE;
 use super::host_and_port;
 use super::hosts::HostTable;
-use super::options::Line;
+use super::options::{Line, is_on};
 
 /// Below these names stands what a PostgreSQL server or Patroni reads under its own name; a later
 /// one wins.
@@ -56,6 +58,15 @@ pub(super) fn add(
         cluster.note(line.place, &format!("{MODE}: quorum is taken for on, with one standby"));
         line.value = "on".to_string();
     }
+    let is_unheard = |line: &&Line| match line.key.as_str() {
+        "tags.nofailover" | "tags.nosync" => is_on("postgresql", &line.value) == Some(true),
+        key => key == "tags.failover_priority",
+    };
+    for Line { key, place, .. } in lines.iter().filter(is_unheard) {
+        let note = format!("{key} has no model: here this member is chosen like any other");
+        cluster.note(*place, &note);
+    }
+    name_standbys(cluster, lines, table);
     if cluster.count(DATABASE) == 1 {
         let note = "one member: give --patroni-yml of each; another one stands in meanwhile";
         cluster.note(first, note);
@@ -83,6 +94,33 @@ pub(super) fn add(
         }
     }
     Ok(())
+}
+
+/// Puts the names of processes for those of members into `synchronous_standby_names`.
+fn name_standbys(cluster: &mut Cluster, lines: &mut [Line], table: &HostTable) {
+    let by_file = |key: &str| {
+        let said = lines.iter().filter(|line| line.key == key);
+        BTreeMap::from_iter(said.map(|line| (line.place.source, line.value.clone())))
+    };
+    let addresses = by_file(ADDRESS);
+    let members = BTreeMap::from_iter(by_file("name").into_iter().filter_map(|(file, name)| {
+        let host = table.name(host_and_port(addresses.get(&file)?).0);
+        let nth = cluster.hosts_of(DATABASE).position(|one| *one == host)?;
+        Some((name, format!("db{}", nth + 1)))
+    }));
+    for line in lines.iter_mut().filter(|line| line.key.ends_with(".synchronous_standby_names")) {
+        let text = line.value.trim().trim_end_matches(')');
+        let (count, list) = text.split_once('(').unwrap_or(("1", text));
+        if ["", "*"].contains(&list.trim()) {
+            continue;
+        }
+        let known = list.split(',').map(|name| members.get(name.trim_matches([' ', '"'])).cloned());
+        let known = known.collect::<Option<Vec<_>>>().unwrap_or_else(|| {
+            cluster.note(line.place, "not each of these has a file here: any standby will do");
+            vec!["*".to_string()]
+        });
+        line.value = format!("{} ({})", count.trim().to_uppercase(), known.join(", "));
+    }
 }
 
 /// Settings under the names by which they are read. What the first member says holds for all.

@@ -4,13 +4,13 @@
 //! Never here: how a file is read; HDFS (`cluster`).
 //! Modelled on: Impala `global-flags.cc`, `statestore.cc`; each stand-in is noted.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::complaint::{Place, Wrong};
+use super::super::complaint::{Place, Wrong, shortened};
 use super::super::vocabulary::Vocabulary;
 use super::cluster::{Cluster, Run};
 use super::haproxy::{BACKUP, Balancers, Section};
-use super::hive::{self, DATABASE, DATABASE_PROXY, METASTORE, METASTORE_PROXY};
+use super::hive::{self, Behind, DATABASE, DATABASE_PROXY, METASTORE, METASTORE_PROXY};
 use super::hosts::HostTable;
 use super::keepalived::Keepalived;
 use super::options::{Line, is_on};
@@ -56,6 +56,8 @@ pub(super) struct Stack {
     pub(super) haproxy: Option<Balancers>,
     pub(super) keepalived: Option<Keepalived>,
     pub(super) flags: Option<Vec<Line>>,
+    /// What the files together say of the Metastores.
+    pub(super) derived: Vec<Line>,
 }
 
 impl Stack {
@@ -72,6 +74,9 @@ impl Stack {
         mut cluster: Cluster,
         table: &HostTable,
     ) -> Result<Cluster, Wrong> {
+        let [thrift, jdbc] = self.hive.as_ref().map(hive::ports).unwrap_or_default();
+        let thrift = self.choose(METASTORE_PORTS, thrift, &mut cluster);
+        let jdbc = self.choose(DATABASE_PORTS, jdbc, &mut cluster);
         let mut metastores = self.balanced(METASTORE_PORTS, table)?;
         // An address beside a HAProxy is that of its hosts.
         let keepalived = self.keepalived.as_ref().filter(|_| metastores.is_empty());
@@ -85,10 +90,19 @@ impl Stack {
             cluster.is_postgres = true;
         }
         if let Some(hive) = &mut self.hive {
-            cluster = hive::add(cluster, hive, (table, [&metastores, &databases]))?;
+            let behind = [
+                &Behind { hosts: &metastores, binds: thrift },
+                &Behind { hosts: &databases, binds: jdbc },
+            ];
+            cluster = hive::add(cluster, hive, (table, behind))?;
+        }
+        let called = Vec::from_iter(cluster.hosts_of(DATABASE).cloned());
+        if cluster.count(METASTORE) != 0 && cluster.count(METASTORE_PROXY) == 0 {
+            metastores.clear(); // clients know those that are placed, and no others
         }
         add_balanced(&mut cluster, &databases, (DATABASE, DATABASE_PROXY), self.hive.is_some());
-        if let Some(primary) = databases.first() {
+        let own = called.first().filter(|host| databases.contains(host));
+        if let Some(primary) = own.or(databases.first()) {
             cluster.put_first(DATABASE, primary);
         }
         add_balanced(&mut cluster, &metastores, (METASTORE, METASTORE_PROXY), self.hive.is_some());
@@ -115,7 +129,58 @@ impl Stack {
         if let Some(lines) = &mut self.manager {
             add_manager(&mut cluster, lines);
         }
+        if !databases.is_empty() && cluster.count(DATABASE_PROXY) == 0 {
+            self.call_directly(&called, &mut cluster);
+        }
         Ok(cluster)
+    }
+
+    /// Of the sections that lead to these ports, puts that first which clients call, and leaves out
+    /// those with other servers: a pool for readers, say. The ports that are its alone.
+    fn choose(
+        &mut self,
+        ports: &[&str],
+        called: Option<String>,
+        cluster: &mut Cluster,
+    ) -> Vec<String> {
+        let Some(Balancers { sections, .. }) = &mut self.haproxy else { return Vec::new() };
+        let is_usual = |port: &String| ports.contains(&port.as_str());
+        let mut own = Vec::from_iter(sections.extract_if(.., |one| leads_to(one, ports)));
+        own.sort_by_key(|one| {
+            let is_called = called.as_ref().is_some_and(|port| one.binds.contains(port));
+            (!is_called, !one.binds.iter().any(is_usual), one.is_conditional)
+        });
+        let Some(first) = own.first().cloned() else { return Vec::new() };
+        let hosts =
+            |of: &Section| BTreeSet::from_iter(of.servers.iter().map(|one| one.host.clone()));
+        let (pool, title) = (hosts(&first), shortened(&first.title));
+        for other in own.extract_if(.., |other| hosts(other) != pool) {
+            let note = format!("`{}` has other servers than `{title}`: left out", other.title);
+            cluster.note(other.place, &note);
+        }
+        sections.extend(own);
+        first.binds.into_iter().filter(|port| !is_usual(port)).collect()
+    }
+
+    /// A driver knows the hosts of its address, whoever is promoted.
+    fn call_directly(&mut self, called: &[String], cluster: &mut Cluster) {
+        let Some(place) = self.hive.as_ref().and_then(hive::address_of_database) else { return };
+        if self.sections(DATABASE_PORTS).next().is_some() {
+            cluster.note(place, "the databases themselves: the balancer before them is left out");
+        }
+        let named = (1..).zip(cluster.hosts_of(DATABASE)).filter(|(_, host)| called.contains(host));
+        let named = Vec::from_iter(named.map(|(number, _)| format!("db{number}")));
+        if named.len() < cluster.count(DATABASE) {
+            let note = "this address leaves databases out: who has it finds none of these, if one \
+                        is promoted";
+            cluster.note(place, note);
+            // Where there is none, each client is its own.
+            let only = (cluster.count(METASTORE) != 0).then_some(METASTORE);
+            self.derived.push(Line {
+                only,
+                ..Line::new("hadr.metastore.databases", named.join(","), place)
+            });
+        }
     }
 
     /// The sections of the balancer that lead to these ports.
@@ -146,13 +211,18 @@ impl Stack {
         if let Some(line) = self.my_cnf.iter().flatten().find(is_galera) {
             cluster.note(line.place, "Galera has no model: a primary and its replicas stand in");
         }
-        let waits = |line: &&Line| {
-            ["rpl_semi_sync_master_enabled", "rpl_semi_sync_source_enabled"].contains(&&*line.key)
-                && is_on("mysql", &line.value) == Some(true)
+        let enabled = |sides: [&str; 2]| {
+            let keys = sides.map(|side| format!("rpl_semi_sync_{side}_enabled"));
+            let mut lines = self.my_cnf.iter().flatten();
+            lines.find(|line| keys.contains(&line.key) && is_on("mysql", &line.value) == Some(true))
         };
-        if let Some(line) = self.my_cnf.iter().flatten().find(waits)
-            && cluster.count(DATABASE) == 1
-        {
+        let Some(line) = enabled(["master", "source"]) else { return };
+        if enabled(["slave", "replica"]).is_none() {
+            let note = "no file has rpl_semi_sync_slave_enabled on: replicas are taken to have \
+                        it; without it none acknowledges, and commits soon wait no more";
+            cluster.note(line.place, note);
+        }
+        if cluster.count(DATABASE) == 1 {
             let note = "commits wait for a replica: one on a host of its own stands in";
             cluster.note(line.place, note);
             cluster.run("database-replica", Run::of(DATABASE));
@@ -184,6 +254,13 @@ impl Stack {
             let mut said = first.settings.clone();
             if role != DATABASE {
                 lines.extend(said.remove(HTTPCHK).map(|line| first.unread(&line)));
+            } else if cluster.is_postgres && !said.contains_key(HTTPCHK) {
+                let (value, note) = match first.has_own_check {
+                    true => ("yes", "its own check is taken to find the primary"),
+                    false => ("no", "it leads writers to standbys, too"),
+                };
+                cluster.note(first.place, &format!("no `option httpchk`: {note}"));
+                said.insert(HTTPCHK.to_string(), Line::new(HTTPCHK, value, first.place));
             }
             let short = words.role(role).map_or(role, |role| role.short);
             let backups = backups(first, (role, short), cluster, table)?;
@@ -262,12 +339,20 @@ fn add_balanced(
 /// Orchestrator, if it may replace a primary.
 fn add_manager(cluster: &mut Cluster, lines: &mut [Line]) {
     let first = lines.first().map(|line| line.place).unwrap_or_default();
-    let mut filters = lines.iter_mut().filter(|line| line.key == FILTERS).peekable();
+    // The sample file's word for one matches no cluster.
+    let is_filter =
+        |line: &&mut Line| line.key == FILTERS && !["", "_master_pattern_"].contains(&&*line.value);
+    let mut filters = lines.iter_mut().filter(is_filter).peekable();
     if filters.peek().is_none() {
         cluster.note(first, &format!("no {FILTERS}: it watches, and promotes nobody"));
         return;
     }
-    filters.for_each(|line| line.used = true);
+    for line in filters {
+        line.used = true;
+        if !["*", ".*"].contains(&&*line.value) {
+            cluster.note(line.place, &format!("{FILTERS} is taken to match this cluster"));
+        }
+    }
     cluster.run("orchestrator", Run::of(MANAGER));
     if cluster.count(DATABASE) == 1 {
         cluster.note(first, "no replica is named: one on a host of its own stands in");

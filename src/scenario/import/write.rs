@@ -162,7 +162,9 @@ impl Writing<'_> {
     }
 
     fn section(&self, out: &mut String, keys: &Keys, profile: Option<&str>) {
-        if !self.has_family(keys.family) {
+        // Without Metastores, their keys are read within the clients.
+        let is_of_clients = keys.family == "hive" && !keys.found.is_empty();
+        if !self.has_family(keys.family) && !is_of_clients {
             return;
         }
         let _ = writeln!(out, "\n[config.{}]", keys.section);

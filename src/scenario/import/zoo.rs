@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::super::complaint::{Place, Wrong, shortened};
-use super::addresses::is_port;
+use super::addresses::{is_port, is_template};
 use super::host_and_port;
 use super::options::Line;
 
@@ -115,7 +115,7 @@ const SWITCHES: [&str; 15] = [
 fn lack(Line { key, value, .. }: &Line, has: impl Fn(&str) -> bool) -> Option<&'static str> {
     let is_one_of = |words: [&str; 2]| words.iter().any(|word| value.eq_ignore_ascii_case(word));
     let (is_read, expected) = match key.as_str() {
-        _ if value.contains('$') => return None, // a pod fills it in before its server starts
+        _ if is_template(value) => return None,
         "clientPort" | "secureClientPort" => (is_port(value), "a port below 65536"),
         "clientPortAddress" => (has("clientPort") || !has("dataDir"), "clientPort beside it"),
         "electionAlg" => (value == "3", "3"),

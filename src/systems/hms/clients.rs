@@ -79,7 +79,7 @@ pub(super) const SERVICES: [ServiceSpec; 3] = [
         operations: &["alter table"],
         writes: false,
         last_phase: "client retry",
-        meaning: "tables that Hive changes while others read them",
+        meaning: "tables that Hive changes while others read them; not read back: no RPO",
     },
     ServiceSpec {
         name: INSERT,

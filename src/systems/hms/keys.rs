@@ -136,6 +136,15 @@ key_table! {
         ),
         mechanism: "hms/pool",
     }
+    /// The databases whose hosts stand in its JDBC address, with commas; empty: what stands before
+    /// them, or else all.
+    HADR_DATABASES: &'static str {
+        name: "hadr.metastore.databases",
+        unit: Plain,
+        stock: &[(HIVE_4_0, "")],
+        sweep: ("", ""),
+        mechanism: "hms/pool",
+    }
     /// Connections of a Metastore to its database.
     CONNECTION_POOLING_MAX_CONNECTIONS: u64 {
         name: "datanucleus.connectionPool.maxPoolSize",

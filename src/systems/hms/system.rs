@@ -203,7 +203,14 @@ pub(super) fn handler_options(
     let group = placed.group.as_deref();
     let serving = |role| build.population.serving(role, group);
     let front = DATABASE_FRONTS.into_iter().find(|role| !serving(*role).is_empty());
-    let databases = serving(front.unwrap_or(DATABASE));
+    let named = |name: &str| {
+        let found = serving(DATABASE).into_iter().find(|server| server.name == name.trim());
+        found.ok_or_else(|| format!("{}: \"{name}\" is no database", keys::HADR_DATABASES.name))
+    };
+    let databases = match placed.config.get(keys::HADR_DATABASES).as_str() {
+        "" => serving(front.unwrap_or(DATABASE)),
+        names => names.split(',').map(named).collect::<Result<_, _>>()?,
+    };
     let databases: Vec<_> =
         databases.into_iter().map(|server| (server.process, MYSQL_PORT)).collect();
     if databases.is_empty() {

@@ -193,6 +193,15 @@ pub(super) const CASES: &[(&str, Case)] = &[
         ),
     ),
     ("statements/database-waited-for-ever", Set(METASTORES, &[])),
+    (
+        "statements/database-waited-for-ever",
+        Stack(&[(
+            "hive-site.xml",
+            "<configuration><property name='hive.metastore.uris' value='thrift://a,thrift://b'/>\
+             <property name='javax.jdo.option.ConnectionURL' value='jdbc:mysql://c,d/hive'/>\
+             </configuration>",
+        )]),
+    ),
     ("statements/sessions-stay-broken", Set(METASTORES, &["config.hive.profile=hive-4.0"])),
     ("statements/no-redispatch", Set(METASTORES, &["topology.roles.metastore-proxy=1"])),
     ("statements/commits-do-not-wait", Set(METASTORES, &[])),

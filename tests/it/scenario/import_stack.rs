@@ -65,7 +65,7 @@ pub(crate) fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario
 }
 
 /// `role host`, in order.
-fn placed(scenario: &Scenario) -> Vec<String> {
+pub(super) fn placed(scenario: &Scenario) -> Vec<String> {
     let servers = scenario.topology.processes.iter().filter(|one| one.load.is_none());
     let mut placed: Vec<String> = servers
         .map(|one| format!("{} {}", one.role, scenario.topology.hosts[one.host].name))
@@ -132,7 +132,7 @@ fn a_balancer_stands_where_clients_look_for_the_metastore() {
     let past = site("hms-a:9083");
     let files = [("hive-site.xml", past.as_str()), ("haproxy.cfg", haproxy)];
     let (imported, scenario) = import_files(&files).unwrap();
-    assert_eq!(placed(&scenario), expected[..3]);
+    assert_eq!(placed(&scenario), expected[..2]);
     assert!(imported.notes.iter().any(|note| note.contains("clients pass the balancer by")));
 }
 

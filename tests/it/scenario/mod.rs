@@ -9,6 +9,7 @@ mod docs;
 mod hostile;
 mod import;
 mod import_habits;
+mod import_reach;
 pub(crate) mod import_stack;
 mod own;
 mod schema;

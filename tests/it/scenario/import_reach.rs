@@ -1,0 +1,101 @@
+//! Import: whom clients reach, where several files say so together.
+//!
+//! Here: addresses beside balancers and members; switches that need another one.
+//! Never here: one file's values (`import_stack`).
+//! Modelled on: the set-ups of Patroni's and HAProxy's manuals.
+
+use std::sync::Arc;
+
+use hadr::runner::{Session, Watch};
+use hadr::systems::Registry;
+
+use super::import_stack::{import_files, placed};
+use crate::cli::{Folder, outcome};
+
+const MEMBERS: [(&str, &str); 2] = [
+    ("1.yml", "name: one\npostgresql: { connect_address: 'pg1:5432' }"),
+    ("2.yml", "name: two\npostgresql: { connect_address: 'pg2:5432' }"),
+];
+
+fn hive(metastores: &str, databases: &str) -> String {
+    format!(
+        "<configuration><property name='hive.metastore.uris' value='thrift://{metastores}'/>\
+         <property name='javax.jdo.option.ConnectionURL' value='jdbc:{databases}'/></configuration>"
+    )
+}
+
+/// Who runs where, and the scenario with its notes, which can be built.
+fn imported(files: &[(&str, &str)]) -> (String, String) {
+    let (imported, scenario) = import_files(files).expect("it is imported");
+    let placed = placed(&scenario).join(", ");
+    Session::open(Arc::new(scenario), Arc::new(Registry::builtin()), 0, Watch::default())
+        .expect("it runs as it is");
+    (placed, imported.toml)
+}
+
+#[test]
+fn a_driver_finds_no_member_that_its_address_leaves_out() {
+    let is_back = |hosts: &str| {
+        let site = hive(
+            "m:9083",
+            &format!("postgresql://{hosts}/hive?socketTimeout=10&amp;targetServerType=primary"),
+        );
+        let folder = Folder::new();
+        let file =
+            folder.file("a.toml", &imported(&[MEMBERS[0], MEMBERS[1], ("hive-site.xml", &site)]).1);
+        let fault =
+            "--set=fault=[{ kind = 'power-loss', target = 'db1', at = '0s', until = 'never' }]";
+        let load = "--set=workload=[{ service = 'hms-ddl', clients = 1, pace = '2s' }]";
+        let (text, why, _) = outcome(&["run", &file, fault, load, "--format=json"]);
+        let run: serde_json::Value = serde_json::from_str(&text).expect(&why);
+        run["services"]["hms-ddl"]["rto_censored"] == false
+    };
+    assert_eq!(["pg1", "pg1,pg2"].map(is_back), [false, true]);
+}
+
+#[test]
+fn a_port_tells_a_balancer_from_the_server_beside_it_and_one_pool_from_another() {
+    let pools = "listen ro\nbind :3307\nserver r r:3306\n\
+                 frontend in\nbind *:5000\ndefault_backend rw\nbackend rw\nserver w w:3306\n\
+                 listen hive\nbind :19083\nserver a a:9083\nserver b b:9083\n";
+    let placed = |site: String| imported(&[("haproxy.cfg", pools), ("hive-site.xml", &site)]).0;
+    assert_eq!(
+        placed(hive("a:19083", "mysql://w:5000/hive")),
+        "database w, database-proxy w, metastore a, metastore b, metastore-proxy a"
+    );
+    assert_eq!(
+        placed(hive("a:9083", "mysql://lb:3307/hive")),
+        "database r, database-proxy lb, metastore a"
+    );
+}
+
+#[test]
+fn nothing_is_mended_or_passed_over_without_a_word() {
+    let second = |more: &str| format!("{}\n{more}", MEMBERS[1].1);
+    let tagged = second("tags: { nofailover: true }");
+    let names = second(
+        "bootstrap: { dcs: { postgresql: { parameters: { synchronous_standby_names: one } } } }",
+    );
+    let lvs = "virtual_server 10.0.0.1 9083 {\nlb_algo wrr\nsorry_server 10.0.0.3 9083\n\
+               real_server 10.0.0.2 9083 {\n}\n}";
+    let sample = r#"{ "RecoverMasterClusterFilters": ["_master_pattern_"] }"#;
+    let local = hive("", "postgresql://pg2/hive").replace("thrift://", "");
+    let spare = "frontend f\nuse_backend dr if down\ndefault_backend main\n\
+                 backend dr\nserver b b:3306\nbackend main\nserver a a:3306";
+    let dialogue = "listen pg\ntcp-check expect string 200\nserver a pg1:5432";
+    for (files, said) in [
+        (&[MEMBERS[0], MEMBERS[1], ("hive-site.xml", &local)][..], "databases\" = \"db1\""),
+        (&[("haproxy.cfg", spare)], "`backend dr` has other servers"),
+        (&[MEMBERS[0], ("haproxy.cfg", dialogue)], "is taken to find the primary"),
+        (&[MEMBERS[0], ("2.yml", &tagged)], "tags.nofailover has no model"),
+        (&[("1.yml", &names), ("2.yml", MEMBERS[0].1)], "1 (db2)"),
+        (&[("1.yml", &names)], "1 (*)"),
+        (&[MEMBERS[0], ("haproxy.cfg", "listen pg\nserver a pg1:5432")], "no `option httpchk`"),
+        (&[("orchestrator.conf.json", sample)], "promotes nobody"),
+        (&[("my.cnf", "[mysqld]\nrpl_semi_sync_master_enabled=1")], "none acknowledges"),
+        (&[("keepalived.conf", lvs)], "sorry_server = 10.0.0.3"),
+    ] {
+        let (_, toml) = imported(files);
+        assert!(toml.contains(said), "{said}: {toml}");
+    }
+}
