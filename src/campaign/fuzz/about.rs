@@ -4,7 +4,7 @@
 //! Never here: new faults, which would find what else is wrong with a design.
 //! Modelled on: Hypothesis, which tries the neighbours of a stored example.
 
-use super::{Aborted, Branch, FUTURES, Fate, Found, Search, Tried, caught};
+use super::{Aborted, Branch, Fate, Found, Search, Tried, caught};
 use crate::campaign::pool::Pool;
 use crate::engine::time::SimDuration;
 use crate::faults::draw::{Drawer, looked_after};
@@ -12,8 +12,10 @@ use crate::faults::{End, Trigger};
 use crate::oracle::AFTER_HEALING;
 use crate::oracle::sometimes::HEALED;
 
-/// Branches that are carried out together.
-const ROUND: usize = 4;
+/// Runs that are carried out together.
+const ROUND: usize = 16;
+/// One run of so many has the plan as it is.
+const UNMOVED: u64 = 4;
 
 /// What a known plan does at other moments.
 #[derive(Default)]
@@ -27,7 +29,8 @@ pub struct About {
 }
 
 impl Search<'_> {
-    /// Moves a known plan until it breaks this property. A branch ends with it as it is.
+    /// Moves a known plan until it breaks this property. Each run has a seed of its own: who
+    /// leads, and how timers stand to each other, is settled before any fault.
     ///
     /// # Errors
     /// A run that panicked.
@@ -37,22 +40,19 @@ impl Search<'_> {
         let met_by = self.explore(&own)?.iter().filter_map(met_by).max().unwrap_or_default();
         let branch = |nth: u64| {
             let mut draws = Drawer::new(self.palette, self.root, nth);
-            let futures = (0..FUTURES.min(self.runs - nth * FUTURES)).map(|future| {
-                let plan = draws.pick(&self.known);
-                if future + 1 == FUTURES { plan } else { draws.moved(&plan, met_by) }
-            });
-            let (seed, futures) = (self.root.wrapping_add(nth), futures.collect());
-            Branch { seed, plan: Vec::new(), futures }
+            let plan = draws.pick(&self.known);
+            let plan =
+                if (nth + 1).is_multiple_of(UNMOVED) { plan } else { draws.moved(&plan, met_by) };
+            Branch { seed: self.root.wrapping_add(nth), plan: Vec::new(), futures: vec![plan] }
         };
         let (mut run, mut events) = (0, 0);
         let mut about = About::default();
-        let mut all = (0..self.runs.div_ceil(FUTURES)).map(branch).peekable();
+        let mut all = (0..self.runs).map(branch).peekable();
         while all.peek().is_some() {
             let branches = Vec::from_iter(all.by_ref().take(ROUND));
             let round = if self.known.iter().all(Vec::is_empty) {
-                let runs = branches.iter().map(|branch| branch.futures.len()).sum();
-                let calm = |nth| self.without_faults(self.root.wrapping_add(run + nth as u64));
-                pool.run(runs, calm).expect("each catches its panic")
+                let calm = |nth: usize| self.without_faults(branches[nth].seed);
+                pool.run(branches.len(), calm).expect("each catches its panic")
             } else {
                 self.round(&branches, run, pool)
             };
