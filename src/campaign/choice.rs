@@ -281,8 +281,21 @@ pub fn decide(
             (&weighed, BOTH),
         ),
     };
+    let open = |choice: &Choice| -> usize {
+        let unended =
+            |year: &Year| year.parts.iter().filter(|(.., stays_away)| *stays_away).count();
+        let all = of(&choice.architecture);
+        all.iter()
+            .filter(everywhere)
+            .map(|year| unended(year) + usize::from(year.lost_at_least))
+            .sum()
+    };
     let better = |choice: &&Choice| {
-        let is_sure = |today: &Choice| today.is_open || !lead(choice, today).may_be_chance();
+        // Of two lower bounds the smaller may be that of shorter runs.
+        let is_sure = |today: &Choice| match today.is_open {
+            true => open(choice) < open(today),
+            false => !lead(choice, today).may_be_chance(),
+        };
         today.is_some_and(|today| choice.missed() < today.missed() && is_sure(today))
     };
     let sound = || choices.iter().filter(|choice| choice.split.is_none());

@@ -25,7 +25,7 @@ const LEVELS: [(u8, u64, u64); 5] = [
 /// The level; `None`: nothing was run, some run was not struck or did not come back, or its losses
 /// are not known, so that nobody can say.
 pub fn level(cell: &CellSummary) -> Option<u8> {
-    if cell.services.is_empty() || 0 < cell.unharmed {
+    if !cell.is_audited() || 0 < cell.unharmed {
         return None;
     }
     let mut worst = (SimDuration::ZERO, SimDuration::ZERO);

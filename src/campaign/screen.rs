@@ -44,6 +44,8 @@ pub struct Effect {
     pub mean: f64,
     /// Mean of the change with its sign: near the size if more is always more.
     pub signed: f64,
+    /// Whether it was turned in the lower part of its range, and in the upper one.
+    turned: [bool; LEVELS / 2],
 }
 
 /// Which way a knob works.
@@ -53,8 +55,10 @@ pub enum Way {
     Longer,
     /// Less.
     Shorter,
-    /// That depends on the others.
+    /// That depends on the others, or on where it stands.
     Either,
+    /// It was turned in one part of its range only: a time-out may be too short and too long.
+    Unknown,
 }
 
 impl Effect {
@@ -62,6 +66,7 @@ impl Effect {
     pub fn way(&self) -> Option<Way> {
         match () {
             () if self.mean < 0.05 => None,
+            () if self.turned.contains(&false) => Some(Way::Unknown),
             () if self.mean * 0.8 < self.signed => Some(Way::Longer),
             () if self.mean * 0.8 < -self.signed => Some(Way::Shorter),
             () => Some(Way::Either),
@@ -146,14 +151,16 @@ fn effects(knobs: usize, measured: &[Vec<(Step, Option<Rto>)>]) -> Vec<Effect> {
         let up = before.levels[knob] < after.levels[knob];
         let seconds = |rto: &Rto| rto.span().as_nanos() as f64 / 1e9;
         let change = seconds(to) - seconds(from);
-        changes[knob].push(if up { change } else { -change });
+        changes[knob].push((if up { change } else { -change }, after.levels[knob] % (LEVELS / 2)));
     }
-    let effect = |changes: &Vec<f64>| {
-        let shares = changes.iter().map(|change| change / changes.len() as f64);
-        shares.fold(Effect::default(), |sum, share| Effect {
-            mean: sum.mean + share.abs(),
-            signed: sum.signed + share,
-        })
+    let effect = |changes: &Vec<(f64, usize)>| {
+        let mut effect = Effect::default();
+        for (change, part) in changes {
+            effect.mean += change.abs() / changes.len() as f64;
+            effect.signed += change / changes.len() as f64;
+            effect.turned[*part] = true;
+        }
+        effect
     };
     changes.iter().map(effect).collect()
 }
@@ -179,8 +186,10 @@ mod tests {
                 })
                 .collect()
         };
+        assert_eq!(effects(3, &[run(0)])[0].way(), Some(Way::Unknown));
         let unknown = trajectory(3, 0).into_iter().map(|step| (step, None)).collect();
         let effects = effects(3, &(0..10).map(run).chain([unknown]).collect::<Vec<_>>());
+        assert_eq!(effects[0].way(), Some(Way::Longer));
         let near = |a: f64, b: f64| (a - b).abs() < 1e-9;
         assert!(near(effects[0].mean, 6.0) && near(effects[0].signed, 6.0), "{effects:?}");
         assert!(near(effects[1].mean, 2.0) && near(effects[1].signed, -2.0), "{effects:?}");

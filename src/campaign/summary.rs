@@ -217,6 +217,13 @@ impl<T: Ord + Copy> Spread<T> {
     }
 }
 
+impl CellSummary {
+    /// Whether some service has writes that are read back: else nothing is known of losses.
+    pub fn is_audited(&self) -> bool {
+        self.services.iter().any(|service| service.rpo.max.is_some())
+    }
+}
+
 impl Rpo {
     fn of(loss: &Loss) -> Rpo {
         loss.rpo.map_or(Rpo::NotAudited, Rpo::Lost)

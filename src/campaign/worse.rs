@@ -69,6 +69,10 @@ pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
                     (worse, claim) =
                         (None, format!("in {unharmed} runs no fault struck, or too early or late"));
                 }
+                if *criterion == Criterion::Rpo && !(old.is_audited() && cell.is_audited()) {
+                    (worse, claim) =
+                        (None, "no workload has writes that are read back".to_string());
+                }
                 judged.push(Judgement {
                     criterion: *criterion,
                     architecture: cell.architecture.clone(),
@@ -254,7 +258,7 @@ fn loses_older(old: &ServiceSummary, new: &ServiceSummary) -> Option<String> {
 /// Writes that could be read back before and cannot now may be lost.
 fn loses_more(old: &ServiceSummary, new: &ServiceSummary) -> (Option<bool>, String) {
     if old.rpo.max.is_none() && new.rpo.max.is_none() {
-        return (Some(false), "nothing is written".to_string());
+        return (Some(false), "it has no writes that are read back".to_string());
     }
     if let Some(claim) = loses_older(old, new) {
         // Who lost all there was might have lost more.

@@ -458,6 +458,9 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
     if summary.decision.is_none() && !summary.years.is_empty() && !args.output.style.quiet {
         complain("no bills and no advice: no service is in all designs, or nothing has struck any");
     }
+    if summary.decision.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
+        complain("no workload has writes that are read back: the advice knows of no loss");
+    }
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let plots = report::plots::plots(&summary);
     let csv = report::runs_csv::runs(comparison);

@@ -20,10 +20,11 @@ use crate::history::{OpId, Outcome, SharedLog};
 /// What was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Loss {
-    /// Age of the loss; zero if nothing is lost; `None`: the audit could not look at everything.
+    /// Age of the loss; zero if nothing is lost; `None`: the audit could not look at everything,
+    /// or is [of one side](Loss::of_one_side).
     pub rpo: Option<SimDuration>,
     /// Lost writes that this age does not cover, as the time in which so many were written before
-    /// the first onset.
+    /// the first onset. Without an age: all that is known to be lost.
     #[serde(default)]
     pub later: SimDuration,
     /// Acknowledged writes that are gone.
@@ -32,7 +33,7 @@ pub struct Loss {
     pub lost_bytes: u64,
     /// When the oldest of them was acknowledged.
     pub oldest_lost: Option<SimTime>,
-    /// The very first write is gone, too: with a longer history the loss would be older.
+    /// Some of the first writes are gone, too: with a longer history the loss would be older.
     #[serde(default)]
     pub rpo_at_least: bool,
     /// Writes acknowledged before the audit that nobody looked for.
@@ -47,6 +48,12 @@ impl Loss {
     /// The writes of how long are gone, from before the fault and after it; at least.
     pub fn span(self) -> SimDuration {
         self.rpo.unwrap_or_default() + self.later
+    }
+
+    /// While two servers go on with writes that conflict, each client finds its own on its side:
+    /// that nothing is missed says nothing.
+    pub fn of_one_side(self) -> Loss {
+        Loss { rpo: self.rpo.filter(|_| 0 < self.lost_ops), ..self }
     }
 
     /// Writes are gone, and the RPO does not show it: all are from after the last onset.
@@ -88,6 +95,16 @@ impl Stretch {
     fn age(&self, onsets: &[SimTime]) -> SimDuration {
         self.end(onsets).map_or(SimDuration::ZERO, |end| end.since(self.lost[0]))
     }
+}
+
+/// Whether the writes from the `first` on were spared no longer than others are between two lost
+/// ones, as where a disk took a share of all there is.
+fn reaches_back(stretches: &[Stretch], first: SimTime, onsets: &[SimTime]) -> bool {
+    let Some(oldest) = stretches.first() else { return false };
+    let onset = onsets.iter().find(|onset| oldest.lost[0] <= **onset);
+    let before = stretches.windows(2).take_while(|two| Some(&two[1].lost[0]) < onset);
+    let spared = before.map(|two| two[1].lost[0].since(two[0].survivor)).max();
+    oldest.lost[0].since(first) <= spared.unwrap_or_default()
 }
 
 /// The writes of one service.
@@ -183,17 +200,16 @@ impl Tracker {
                 None => Loss { unaudited: loss.unaudited + u64::from(due(write.at)), ..loss },
             }
         });
-        if loss.unaudited == 0 {
-            let stretches = self.stretches();
-            let oldest = stretches.first().map_or(SimDuration::ZERO, |first| first.age(onsets));
-            let struck = stretches.iter().filter(|one| one.meets_one_of(onsets));
-            let rpo = struck.map(|one| one.age(onsets)).fold(oldest, SimDuration::max);
-            let later = stretches.first().map(|first| self.later(first.end(onsets), onsets));
-            loss.rpo = Some(rpo);
-            loss.later = (oldest + later.unwrap_or_default()).saturating_sub(rpo);
-            loss.rpo_at_least =
-                loss.oldest_lost == Some(first) && loss.rpo != Some(SimDuration::ZERO);
-        }
+        let stretches = self.stretches();
+        let oldest = stretches.first().map_or(SimDuration::ZERO, |first| first.age(onsets));
+        let struck = stretches.iter().filter(|one| one.meets_one_of(onsets));
+        let rpo = struck.map(|one| one.age(onsets)).fold(oldest, SimDuration::max);
+        let later = stretches.first().map(|first| self.later(first.end(onsets), onsets));
+        let span = rpo.max(oldest + later.unwrap_or_default());
+        loss.rpo = (loss.unaudited == 0).then_some(rpo);
+        loss.later = span - loss.rpo.unwrap_or_default();
+        loss.rpo_at_least =
+            loss.rpo.is_some() && !rpo.is_zero() && reaches_back(&stretches, first, onsets);
         Some(loss)
     }
 }
@@ -262,6 +278,24 @@ mod tests {
             [loss.rpo.expect("audited"), loss.span()].map(|span| span.as_millis() / 1_000)
         };
         assert_eq!([&[3][..], &[4, 5], &[3, 6]].map(lost), [[5, 5], [0, 20], [5, 15]]);
+    }
+
+    #[test]
+    fn a_loss_that_is_scattered_over_all_of_the_history_may_be_older_than_that() {
+        let is_open = |gone: [u64; 2]| {
+            let mut tracker = acknowledged(&Vec::from_iter((1..=9).map(|op| (op, 10 * op))));
+            (1..=9).for_each(|op| tracker.audited(OpId(op), !gone.contains(&op)));
+            tracker.finish(&[s(75)]).expect("writes").rpo_at_least
+        };
+        assert_eq!([[2, 6], [5, 7], [2, 9]].map(is_open), [true, false, false]);
+    }
+
+    #[test]
+    fn a_write_that_nobody_looked_for_takes_nothing_from_a_loss_that_was_seen() {
+        let mut tracker = acknowledged(&[(1, 10), (2, 20), (3, 25)]);
+        tracker.audited(OpId(2), false);
+        let loss = tracker.finish(&[s(30)]).expect("writes");
+        assert_eq!((loss.rpo, loss.span()), (None, SimDuration::from_secs(10)));
     }
 
     #[test]

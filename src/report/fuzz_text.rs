@@ -58,7 +58,7 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
     let _ = writeln!(
         out,
         "{}, {simulated} s simulated, {} events, {} features of behaviour",
-        plural(searched.runs as usize, "run"),
+        plural(searched.runs, "run"),
         searched.events,
         searched.features
     );
@@ -84,7 +84,7 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
     for found in &searched.found {
         let property = paint.with(Ink::Strong, found.violation.property);
         let runs = searched.violating.get(found.violation.property).copied().unwrap_or_default();
-        let runs = plural(runs as usize, "run");
+        let runs = plural(runs, "run");
         let _ = writeln!(out, "{property}, first by run {}, in {runs}:", found.run);
         let _ = writeln!(out, "  {}", found.violation.claim);
     }

@@ -242,9 +242,16 @@ fn lost(loss: &Loss) -> (Ink, String) {
             (Ink::Bad, format!("0 s, yet {sum}: all were written after the fault"))
         }
         (Some(age), _) if loss.rpo_at_least => {
-            (Ink::Bad, format!("{} s or more, back to the first write: {sum}", rounded(age)))
+            (Ink::Bad, format!("{} s or more, back to the first writes: {sum}", rounded(age)))
+        }
+        (Some(age), _) if age < loss.later => {
+            let (age, later) = (rounded(age), rounded(loss.later));
+            (Ink::Bad, format!("{age} s, and the writes of {later} s after the fault: {sum}"))
         }
         (Some(age), _) => (Ink::Bad, format!("{} s: {sum}", rounded(age))),
+        (None, 0) if loss.unaudited == 0 => {
+            (Ink::Doubt, "not known: two still serve, and their writes conflict".to_owned())
+        }
         (None, 0) => (Ink::Doubt, format!("not known: {} writes not audited", loss.unaudited)),
         (None, _) => (Ink::Bad, format!("{sum} at least; {} writes not audited", loss.unaudited)),
     }
@@ -364,8 +371,8 @@ fn verdict(page: &mut String, record: &Record, shown: Shown) {
 }
 
 /// `1 outage`, `2 outages`.
-pub(super) fn plural(n: usize, noun: &str) -> String {
-    if n == 1 { format!("1 {noun}") } else { format!("{n} {noun}s") }
+pub(super) fn plural<N: std::fmt::Display + PartialEq + From<u8>>(n: N, noun: &str) -> String {
+    if n == N::from(1) { format!("1 {noun}") } else { format!("{n} {noun}s") }
 }
 
 #[cfg(test)]

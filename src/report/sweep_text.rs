@@ -79,7 +79,7 @@ fn failovers(summary: &Summary, corner: usize, paint: Paint) -> String {
 fn remarks(summary: &Summary, paint: Paint) -> String {
     let mut lines = String::new();
     for cell in &summary.cells {
-        let runs = plural(cell.unharmed as usize, "run");
+        let runs = plural(cell.unharmed, "run");
         let unharmed =
             (0 < cell.unharmed).then(|| format!("in {runs} no fault struck, or too early or late"));
         let open = cell.undecided.iter().map(|gap| format!("objective open: {gap}"));
@@ -125,7 +125,8 @@ pub fn ranking(ranking: &Ranking, paint: Paint) -> String {
             None => "",
             Some(Way::Longer) => "more is longer",
             Some(Way::Shorter) => "more is shorter",
-            Some(Way::Either) => "depends on the others",
+            Some(Way::Either) => "depends on where it and others stand",
+            Some(Way::Unknown) => "too few runs for a direction",
         };
         let (low, high) = (axis.values.first(), axis.values.last());
         let range = format!("{}..{}", low.map_or("", |s| s), high.map_or("", |s| s));

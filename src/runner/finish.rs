@@ -18,7 +18,7 @@ use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::faults::{Fate, Kind, Unstruck, When};
 use crate::history::ServiceName;
-use crate::measure::Measured;
+use crate::measure::{Loss, Measured};
 use crate::oracle::Gap;
 
 /// A finished run with what it was watched for.
@@ -130,7 +130,7 @@ impl Session {
         gaps.extend(self.unasked().map(|name| Gap::Unseen { what: unasked(name) }));
         let first_fault = faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min();
         let all = (0..).map(ServiceName).zip(self.names.services.iter().zip(measured.services));
-        for (at, (service, measure)) in all.filter(|(_, (_, measure))| 0 < measure.requests()) {
+        for (at, (service, mut measure)) in all.filter(|(_, (_, measure))| 0 < measure.requests()) {
             let onset = measure.worst.map(|worst| measure.outages[worst].onset);
             if onset.is_some() && onset < first_fault && !self.measures.was_warm(at) {
                 gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
@@ -138,6 +138,10 @@ impl Session {
             if let Some(loss) = measure.loss.as_ref().filter(|loss| loss.unaudited != 0) {
                 let (service, unaudited) = (service.clone(), loss.unaudited);
                 gaps.push(Gap::AuditIncomplete { service, unaudited });
+            }
+            let mut behind = split_brain.iter().filter(|one| one.services.contains(service));
+            if behind.any(|one| one.found.dual_is_open && 0 < one.found.conflicting_writes) {
+                measure.loss = measure.loss.map(Loss::of_one_side);
             }
             let phases = Vec::new();
             services.push(ServiceRecord { name: service.clone(), measure, phases });

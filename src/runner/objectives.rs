@@ -131,11 +131,15 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
     let is_loss = matches!(measure, Measure::LostAcked | Measure::LostBytes | Measure::HalfThere);
     let mut losses = records.iter().flat_map(|record| &record.services);
     let unaudited = |one: &ServiceRecord| {
-        is_about(objective, one) && one.measure.loss.is_some_and(|loss| 0 < loss.unaudited)
+        is_about(objective, one) && one.measure.loss.is_some_and(|loss| loss.rpo.is_none())
     };
     let is_cut_short = |one: &ServiceRecord| is_lower_bound(objective, first, one);
     let is_ageless = |one: &ServiceRecord| {
-        let is_so = one.measure.loss.is_some_and(Loss::is_ageless);
+        let is_beyond = |loss: Loss| !bound.holds(Some(loss.span().as_nanos()));
+        let is_so = one
+            .measure
+            .loss
+            .is_some_and(|loss| loss.is_ageless() || !loss.later.is_zero() && is_beyond(loss));
         measure == Measure::Rpo && is_about(objective, one) && is_so
     };
     match bound.holds(value) {
@@ -412,13 +416,19 @@ mod tests {
             none(Statistic::Quantile(500), &runs)
         };
         assert_eq!([10, 60].map(median), [(0, 0), (0, 1)]);
+        // One of them is from before the fault.
+        let mut run = [losing(44)];
+        let loss = run[0].services[1].measure.loss.as_mut().expect("it writes");
+        (loss.rpo, loss.later) = (Some(SimDuration::from_nanos(1)), SimDuration::from_nanos(5));
+        let at_most = |ns| judge(objective(Measure::Rpo, Statistic::Each, ns), &run);
+        assert_eq!([2, 6].map(at_most), [(0, 1), (0, 0)]);
     }
 
     #[test]
     fn writes_that_nobody_could_look_for_are_not_known_to_be_there() {
         let mut run = sample::record();
         let loss = run.services[1].measure.loss.as_mut().expect("it writes");
-        (loss.lost_ops, loss.unaudited) = (2, 400);
+        (loss.lost_ops, loss.unaudited, loss.rpo) = (2, 400, None);
         let run = [run];
         let at_most = |lost| judge(objective(Measure::LostAcked, Statistic::Each, lost), &run);
         assert_eq!([1, 2].map(at_most), [(1, 0), (0, 1)]);

@@ -1,6 +1,6 @@
 //! Told: what a run has seen is not lost on the way to a table or a trace.
 //!
-//! Here: an ensemble that drops writes, as `run`, `years`, `sweep` and `trace` show it.
+//! Here: an ensemble that drops writes, as each command shows it.
 //! Never here: whether estimates are right (`years`); gates of CI (`gates`).
 //! Modelled on: DESIGN 7.
 
@@ -85,4 +85,47 @@ fn a_trace_has_the_fault_and_the_outage_where_they_were() {
     let number = last.split_whitespace().nth(1).unwrap().trim_start_matches('#');
     assert!(trace(&["--past", number]).0.contains("loses power"));
     assert_eq!(trace(&["--diff", &design]).2, 0, "both are under the disaster");
+}
+
+#[test]
+fn who_finds_its_writes_on_its_own_side_does_not_know_what_is_lost() {
+    let case =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/cases/database/two-primaries-write.toml");
+    let (text, ..) = outcome(&["run", case, "--set=objectives=['lost_acked = 0']"]);
+    assert!(
+        text.contains("not known: two still serve") && !text.contains("nothing lost"),
+        "{text}"
+    );
+}
+
+#[test]
+fn without_an_audit_no_gate_on_losses_is_passed() {
+    let folder = Folder::new();
+    let [_, blackout, out] = files(&folder);
+    let [old, new] = ["old.toml", "new.toml"]
+        .map(|name| folder.file(name, &DESIGN.replace("zk-write", "zk-read")));
+    let gate = ["compare", "--baseline", &old, &new, &blackout, "--fail-if-worse=rpo"];
+    let (text, why, status) = outcome(&[&gate[..], &["--runs=10", "--out", &out]].concat());
+    assert!(status == 3 && (text + &why).contains("no workload has writes"), "{why}");
+}
+
+#[test]
+fn a_shorter_horizon_is_no_better_design() {
+    let folder = Folder::new();
+    let [old, _, out] = files(&folder);
+    let new = folder.file("new.toml", &DESIGN.replace("'5m'", "'2m'"));
+    let lost = format!("every = '365d'\n{}", BLACKOUT.replace("for = '5s'", "until = 'never'"));
+    let lost = folder.file("lost.toml", &lost);
+    let (text, why, _) = outcome(&[
+        "compare",
+        "--baseline",
+        &old,
+        &new,
+        &lost,
+        "--runs=2",
+        "--format=json",
+        "--out",
+        &out,
+    ]);
+    assert!(text.contains("\"best\"") && !text.contains("smallest-step"), "{why}");
 }

@@ -101,7 +101,7 @@ pub fn harm(warm: &Session, all: &[Exposure], episode: &Episode) -> Harm {
             away: measure.unavailable,
             at_least: measure.rto.censored(),
             loses: measure.loss.is_some_and(|loss| 0 < loss.lost_ops),
-            unaudited: measure.loss.is_some_and(|loss| 0 < loss.unaudited),
+            unaudited: measure.loss.is_some_and(|loss| loss.rpo.is_none()),
             splits: behind.any(|one| 2 <= one.found.grade()),
         };
         (name, cost)

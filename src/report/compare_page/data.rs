@@ -68,6 +68,7 @@ fn screened(design: &Screened) -> Value {
             Way::Longer => "longer",
             Way::Shorter => "shorter",
             Way::Either => "either",
+            Way::Unknown => "unknown",
         };
         let range = [axis.values.first(), axis.values.last()];
         Some(json!({ "name": axis.name(), "range": range, "s": effect.mean.round(), "way": way }))
