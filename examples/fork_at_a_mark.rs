@@ -47,7 +47,7 @@ fn at_the_mark() -> World {
     let host = world.add_host("h1", rack, HostOptions::default());
     let options = ProcessOptions::default();
     world.add_process("walker", host, options, Box::new(Walker::default()));
-    let trigger = world.arm_mark(MarkTrigger { mark: TENTH, nth: 1, by: None, crash: None });
+    let trigger = world.arm_mark(MarkTrigger { mark: TENTH, nth: Some(1), by: None, crash: None });
     while !world.take_hits().iter().any(|hit| hit.trigger == trigger) {
         world.step();
     }

@@ -116,7 +116,7 @@ pub(crate) fn run(seed: u64, cut_after: Option<Mark>) -> Outcome {
     if let Some(mark) = cut_after {
         // The host loses power before the step's next effect.
         let crash = Crash { effects: 0, power: true };
-        world.arm_mark(MarkTrigger { mark, nth: 1, by: None, crash: Some(crash) });
+        world.arm_mark(MarkTrigger { mark, nth: Some(1), by: None, crash: Some(crash) });
         while world.take_hits().is_empty() {
             world.step();
         }

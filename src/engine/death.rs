@@ -102,7 +102,8 @@ impl Core {
                 continue;
             }
             let process = ProcessId(u32::try_from(index).expect("ids are u32"));
-            if state.alive && !state.dying {
+            let comes_back = state.start_again || state.restart_after.is_some() && !state.kept_down;
+            if state.alive && (!state.dying || comes_back) {
                 running.push(process);
             }
             self.end_process(process, Life::Killed, true);

@@ -19,8 +19,8 @@ pub(super) const DISK_WRITTEN: Mark = Mark::named(DISK_WRITE);
 pub struct MarkTrigger {
     /// Which mark.
     pub mark: Mark,
-    /// The n-th passage from now, 1 the next.
-    pub nth: u32,
+    /// The n-th passage from now, 1 the next; `None`: each, until it is disarmed.
+    pub nth: Option<u32>,
     /// Whose passages count; `None`: everybody's.
     pub by: Option<Vec<ProcessId>>,
     /// What happens to whoever passes, if it is more than to be told.
@@ -34,6 +34,13 @@ pub struct Crash {
     pub effects: u32,
     /// Its host loses power; else it is killed.
     pub power: bool,
+}
+
+impl Crash {
+    /// Two at one passage: as soon as the first, as hard as the harder.
+    fn and(self, other: Crash) -> Crash {
+        Crash { effects: self.effects.min(other.effects), power: self.power || other.power }
+    }
 }
 
 /// A trigger that was hit.
@@ -129,12 +136,12 @@ impl Core {
             if armed.mark != mark || !counts {
                 return true;
             }
-            armed.nth -= 1;
-            if armed.nth == 0 {
+            armed.nth = armed.nth.map(|nth| nth - 1);
+            if let None | Some(0) = armed.nth {
                 hits.push(MarkHit { trigger: *trigger, at: now, process });
-                crash = crash.or(armed.crash);
+                crash = [crash, armed.crash].into_iter().flatten().reduce(Crash::and);
             }
-            armed.nth != 0
+            armed.nth != Some(0)
         });
         crash
     }
@@ -201,7 +208,7 @@ mod tests {
         let stepper = world.add_process("stepper", host, options, Box::new(Stepper));
         let other = world.add_process("other", host, options, Box::new(Stepper));
         let crash = Some(Crash { effects, power: false });
-        let trigger = MarkTrigger { mark, nth: 1, by: Some(vec![stepper]), crash };
+        let trigger = MarkTrigger { mark, nth: Some(1), by: Some(vec![stepper]), crash };
         let number = world.arm_mark(trigger);
         world.advance(SimTime::START + SimDuration::from_secs(1));
         let hits = world.take_hits();

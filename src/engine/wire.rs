@@ -52,11 +52,11 @@ impl Net {
             .unwrap_or(UNLIMITED_BYTES_S)
     }
 
-    /// The narrow links from one host to another, with their limits.
-    fn narrow(&self, from: HostId, to: HostId) -> impl Iterator<Item = (Wire, u64)> {
+    /// The narrow links from one host to another, with their limits and their ends.
+    fn narrow(&self, from: HostId, to: HostId) -> impl Iterator<Item = (Wire, u64, SimTime)> {
         self.ailing(from, to).filter_map(move |one| match one.by {
             Impairment::Narrow { bytes_s } => {
-                Some((Wire::Narrow(one.id, one.between.forward(from, to)), bytes_s))
+                Some((Wire::Narrow(one.id, one.between.forward(from, to)), bytes_s, one.until))
             }
             Impairment::Loss { .. } | Impairment::Duplication { .. } | Impairment::Delay { .. } => {
                 None
@@ -74,7 +74,8 @@ impl Net {
         let shared = self.shared(link, from, to).map(|wire| (wire, self.limit(link)));
         let interface = self.limit(if link == RACK { RACK } else { SITE });
         let interfaces = [(Wire::Out(from), interface), (Wire::In(to), interface)];
-        let all = interfaces.into_iter().chain(shared).chain(self.narrow(from, to));
+        let narrow = self.narrow(from, to).map(|(wire, limit, _)| (wire, limit));
+        let all = interfaces.into_iter().chain(shared).chain(narrow);
         all.map(|(wire, limit)| (wire, WHOLE / u128::from(limit))).collect()
     }
 }
@@ -118,17 +119,18 @@ impl Core {
     }
 
     /// The same on links that an impairment made narrow, for a message that gets there `at`.
+    /// What still queues when the impairment ends leaves then.
     pub(super) fn squeeze(&mut self, path: [HostId; 2], bytes: u64, at: SimTime) -> SimTime {
         let [from, to] = path;
         if self.net.narrow(from, to).next().is_none() {
             return at;
         }
-        let narrow: Vec<(Wire, u64)> = self.net.narrow(from, to).collect();
-        narrow.into_iter().fold(at, |at, (wire, bytes_s)| {
+        let narrow: Vec<_> = self.net.narrow(from, to).collect();
+        narrow.into_iter().fold(at, |at, (wire, bytes_s, until)| {
             let alone = SimDuration::from_nanos(bytes * 1_000_000_000 / bytes_s);
             let busy = self.flows.slow(alone, wire);
             let free_at = self.net.shared_free.entry(wire).or_insert(SimTime::START);
-            *free_at = (*free_at).max(at) + busy;
+            *free_at = ((*free_at).max(at) + busy).min(until.max(at));
             *free_at
         })
     }

@@ -243,7 +243,7 @@ impl Session {
         let good_enough = || self.ends_when_violated && self.measures.limps(now, LIMPING_MAX);
         let is_well = || self.measures.settled(now) && self.unasked().next().is_none();
         let settled = calm_first <= now && (is_well() || good_enough());
-        settled && !self.oracle.waits(now)
+        settled && !self.injuries.unfolds() && !self.oracle.waits(now)
     }
 
     /// Services of the workload that nobody has asked for since the warm-up: calm says nothing.

@@ -44,12 +44,19 @@ pub(super) struct Targets<'a> {
     pub(super) seed: u64,
     /// Who set the fault off.
     pub(super) actor: Option<ProcessId>,
+    /// Drawn into a minority or a majority only if the others are too few.
+    last: Vec<ProcessId>,
 }
 
 impl<'a> Targets<'a> {
     pub(super) const fn of(who: &Who<'a>, seed: u64) -> Targets<'a> {
         let (population, registry, claims) = *who;
-        Targets { population, registry, claims, seed, actor: None }
+        Targets { population, registry, claims, seed, actor: None, last: Vec::new() }
+    }
+
+    /// For the other side of a fault, which is drawn from those that are not its target.
+    pub(super) fn opposite(&self, fault: &Fault, world: &World) -> Targets<'a> {
+        Targets { last: self.processes(fault, world), ..*self }
     }
 
     /// Whom the fault strikes if it strikes now.
@@ -200,7 +207,9 @@ impl<'a> Targets<'a> {
         }
         let some = |voters: Vec<ProcessId>| {
             let count = count(voters.len());
-            self.shuffled(voters, fault).into_iter().take(count)
+            let mut voters = self.shuffled(voters, fault);
+            voters.sort_by_key(|voter| self.last.contains(voter));
+            voters.into_iter().take(count)
         };
         let mut drawn: Vec<ProcessId> = quorums.into_values().flat_map(some).collect();
         drawn.sort_unstable();

@@ -164,7 +164,7 @@ impl PlanReader<'_> {
             },
             "clock-jump" => {
                 let by = needed("by", "by = \"-5s\"")?.text().unwrap_or_default();
-                let size = parse_span(by.trim_start_matches('-'), None).unwrap_or_default();
+                let size = parse_span(by.strip_prefix('-').unwrap_or(by), None).unwrap_or_default();
                 let by_ns = i64::try_from(size.as_nanos()).unwrap_or(i64::MAX);
                 Kind::ClockJump { by_ns: if by.starts_with('-') { -by_ns } else { by_ns } }
             }
@@ -191,6 +191,9 @@ impl PlanReader<'_> {
                 Kind::Admin { command, arguments: arguments.map(str::to_string).collect() }
             }
             "restore" => {
+                if let Some(second) = fields.items("from").get(1) {
+                    return Err(Wrong::at(second.place, "a copy is of one process"));
+                }
                 Kind::Restore(match (fields.items("from").first(), fields.node("taken")) {
                     (Some(from), None) => Backup::Of(self.group(from)?),
                     (None, Some(_)) => Backup::Taken(fields.span("taken").unwrap_or_default()),
@@ -228,8 +231,12 @@ impl PlanReader<'_> {
             fields.items(name).iter().map(|node| self.group(node)).collect::<Result<Vec<_>, _>>()
         };
         let mut from = groups("from")?;
-        if from.is_empty() {
-            from.push(Group::Everything);
+        match fields.node("from") {
+            None => from.push(Group::Everything),
+            Some(node) if from.is_empty() => {
+                return Err(Wrong::at(node.place, "from whom?").hint("without `from`: everybody"));
+            }
+            Some(_) => {}
         }
         let direction = match fields.text("direction") {
             Some("outgoing") => Direction::Outgoing,

@@ -13,6 +13,14 @@ use crate::engine::time::SimDuration;
 use crate::faults::{End, Fault, Group, Kind, Pick, Target, Trigger, When, Window};
 use crate::history::{NoteName, Role};
 
+/// Whether a group may be several, of whom no `pick` chooses one.
+pub(super) fn is_struck_whole(group: &Group, words: &Vocabulary) -> bool {
+    if let Group::Beside { role, whom } = group {
+        return words.selector(role).is_none() && is_struck_whole(whom, words);
+    }
+    !matches!(group, Group::Selector(_) | Group::Process(_) | Group::Actor)
+}
+
 /// Reads faults. Without a topology (a disaster) names of hosts, racks and sites are taken as they
 /// are, and names of processes are refused.
 pub(super) struct PlanReader<'a> {
@@ -54,6 +62,12 @@ impl PlanReader<'_> {
             Some("all") => Pick::All,
             Some(_) | None => Pick::Newest,
         };
+        if let Some(node) =
+            fields.node("pick").filter(|_| is_struck_whole(&of, self.words) && pick != Pick::All)
+        {
+            let claim = format!("`pick` is for selectors; all of {} would be struck", of.phrase());
+            return Err(Wrong::at(node.place, claim).hint("name a process, or a selector"));
+        }
         let when = match (fields.node("at"), fields.node("on")) {
             (Some(_), None) => When::at(fields.span("at").unwrap_or_default()),
             (None, Some(on)) => {
@@ -72,6 +86,10 @@ impl PlanReader<'_> {
                 return Err(Wrong::at(on.place, "a fault has `at` or `on`, not both"));
             }
         };
+        if let (Trigger::Step { .. }, Some(node)) = (&when.trigger, fields.node("within")) {
+            let claim = "no `within` with `effects`: the target dies in the same instant";
+            return Err(Wrong::at(node.place, claim));
+        }
         let when = When { within: fields.span("within").unwrap_or_default(), ..when };
         let until = self.end(fields, &kind)?;
         let stock_name = || format!("{} {}", kind.name(), of.phrase());
@@ -128,6 +146,7 @@ impl PlanReader<'_> {
             ("note", "a trigger has one of mark, note"),
             ("claimed", "a trigger has one of mark, claimed"),
             ("lost", "a trigger has one of mark, lost"),
+            ("over", "a trigger has one of mark, over"),
         ] {
             if let Some(node) = fields.node(other) {
                 return Err(Wrong::at(node.place, format!("no `{other}` with `effects`: {why}")));

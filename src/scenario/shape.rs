@@ -214,7 +214,8 @@ impl Shape {
             Shape::Name(names) => one_of(node, &names.of(words), names.what()),
             Shape::Span => span(node, node.text().unwrap_or_default()),
             Shape::SignedSpan => {
-                span(node, node.text().unwrap_or_default().trim_start_matches('-'))
+                let text = node.text().unwrap_or_default();
+                span(node, text.strip_prefix('-').unwrap_or(text))
             }
             Shape::Count => match node.scalar().map(|text| text.parse::<u64>()) {
                 Some(Ok(_)) => Ok(()),

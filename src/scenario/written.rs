@@ -92,6 +92,7 @@ fn fields(fault: &Fault, words: &Vocabulary) -> Fields {
         vec![("kind", text(fault.kind.name())), ("target", group(&fault.target.of, words))];
     match fault.target.pick {
         Pick::Newest => {}
+        Pick::Oldest | Pick::First if super::plan::is_struck_whole(&fault.target.of, words) => {}
         Pick::Oldest => fields.push(("pick", text("oldest"))),
         Pick::First => fields.push(("pick", text("first"))),
         Pick::All => fields.push(("pick", text("all"))),
@@ -102,7 +103,7 @@ fn fields(fault: &Fault, words: &Vocabulary) -> Fields {
     } else {
         fields.push(("on", inline(trigger(&fault.when, words))));
     }
-    if !fault.when.within.is_zero() {
+    if !fault.when.within.is_zero() && !matches!(fault.when.trigger, Trigger::Step { .. }) {
         fields.push(("within", span(fault.when.within)));
     }
     match &fault.until {

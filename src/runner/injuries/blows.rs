@@ -7,6 +7,7 @@
 use super::wires::far_side;
 use super::{Action, Injuries};
 use crate::engine::id::{HostId, ProcessId};
+use crate::engine::intercept::Mishap;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
 use crate::faults::{Backup, Kind, Unstruck};
@@ -14,7 +15,7 @@ use crate::runner::targets::{Struck, Targets};
 use crate::systems::{Placed, Population};
 
 /// A host boots in so long (an assumption: firmware and kernel of a server).
-pub(super) const BOOT: SimDuration = SimDuration::from_secs(60);
+const BOOT: SimDuration = SimDuration::from_secs(60);
 
 /// In what state a fault keeps its target until it ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,6 +63,20 @@ const fn hold_of(kind: &Kind) -> Option<Hold> {
 }
 
 impl Kind {
+    /// How long it goes on disturbing after its end: a host boots, a late message is on its way.
+    pub(super) fn aftermath(&self) -> SimDuration {
+        if let Kind::Intercept { mishap: Mishap::Late(by), .. } = self {
+            return *by;
+        }
+        if *self == Kind::PowerLoss { BOOT } else { SimDuration::ZERO }
+    }
+
+    /// Whether it does nothing if it ends as it begins.
+    pub(in crate::runner) fn needs_time(&self) -> bool {
+        let kills = matches!(hold_of(self), Some(Hold::Dead | Hold::Dark | Hold::Misnamed));
+        !(kills || self.is_act() || matches!(self, Kind::Typo { .. } | Kind::Intercept { .. }))
+    }
+
     /// Whom a crash point struck: the process that passed it, or its host.
     pub(super) fn struck_by_crash(&self, process: ProcessId, world: &World) -> Struck {
         if self.strikes_hosts() {
@@ -81,7 +96,7 @@ impl Injuries {
         targets: &Targets<'_>,
     ) -> Result<(), Unstruck> {
         let kind = self.states[index].fault.kind.clone();
-        self.states[index].far = far_side(&kind, world, targets);
+        self.states[index].far = far_side(&self.states[index].fault, world, targets);
         let Struck { processes, hosts } = found;
         let any = |found: &mut dyn Iterator<Item = bool>| {
             let any = found.fold(false, |any, one| any | one);
@@ -199,7 +214,18 @@ impl Injuries {
         Ok(())
     }
 
-    /// Lets go of whom it struck, but for those that another fault still holds in the same state.
+    /// Whom its end frees: not those that another fault holds in the same state, or that run again.
+    pub(super) fn freed(&self, index: usize, found: &Struck, world: &World) -> Struck {
+        let mut freed = found.clone();
+        if let Some(hold) = hold_of(&self.states[index].fault.kind) {
+            let is_back = |process| hold == Hold::Dead && world.is_alive(process);
+            freed.processes.retain(|one| !is_back(*one) && !self.holds_process(hold, *one, world));
+            freed.hosts.retain(|host| !self.holds(hold, |_, struck| struck.hosts.contains(host)));
+        }
+        freed
+    }
+
+    /// Lets go of these.
     pub(super) fn let_go(&mut self, index: usize, found: &Struck, world: &mut World) {
         self.heal_cuts(index, world);
         let kind = &self.states[index].fault.kind;
@@ -214,17 +240,13 @@ impl Injuries {
         }
         let Some(hold) = hold_of(kind) else { return };
         for process in &found.processes {
-            if self.holds_process(hold, *process, world) {
-                continue;
-            }
             if hold == Hold::Stopped {
                 world.resume(*process);
             } else {
                 world.start(*process);
             }
         }
-        let free_host = |host: &&HostId| !self.holds(hold, |_, struck| struck.hosts.contains(host));
-        for host in found.hosts.iter().filter(free_host).copied() {
+        for host in found.hosts.iter().copied() {
             let disks = [host];
             match hold {
                 Hold::Frozen => world.thaw(host),
@@ -244,9 +266,7 @@ impl Injuries {
     /// Starts whoever is down and not held there.
     pub(super) fn look_after(&self, processes: &[ProcessId], world: &mut World) {
         for process in processes {
-            let held = self.holds_process(Hold::Dead, *process, world)
-                || self.states.iter().any(|state| state.taken_down == Some(*process));
-            if !held && !world.is_alive(*process) {
+            if !self.holds_process(Hold::Dead, *process, world) && !world.is_alive(*process) {
                 world.start(*process);
             }
         }
@@ -256,6 +276,7 @@ impl Injuries {
     fn holds_process(&self, hold: Hold, process: ProcessId, world: &World) -> bool {
         let since = world.started_at(process);
         self.holds(hold, |at, struck| since <= at && struck.processes.contains(&process))
+            || hold == Hold::Dead && self.states.iter().any(|one| one.taken_down == Some(process))
     }
 
     /// Whether a fault that has not ended keeps someone in that state.

@@ -30,6 +30,9 @@ use crate::systems::{Names, Population, Registry};
 /// A fault that is due and finds nobody looks again this often.
 const LOOK_AGAIN: SimDuration = SimDuration::from_millis(10);
 
+/// Of a link that flaps for ever, a run sees so many cuts at least, within its horizon.
+const FLAPS_WATCHED: u32 = 3;
+
 /// No plan has so many.
 const FAULTS_MAX: u32 = 1 << 20;
 
@@ -227,6 +230,25 @@ impl Injuries {
         !self.open && self.states.iter().all(|state| state.over)
     }
 
+    /// Whether one that has no end still has turns to take: calm between them says nothing.
+    pub(super) fn unfolds(&self) -> bool {
+        self.agenda.values().any(|action| {
+            let Action::Turn(index, nth) = action else { return false };
+            let State { fault, until, .. } = &self.states[*index];
+            let flaps = matches!(fault.kind, Kind::Flap { .. }) && *nth < 2 * FLAPS_WATCHED;
+            until.is_none() && (flaps || matches!(fault.kind, Kind::Swizzle { .. }))
+        })
+    }
+
+    /// When a fault that strikes `at` ends at the latest.
+    fn ends_by(&self, fault: &Fault, at: SimTime) -> Option<SimTime> {
+        match &fault.until {
+            End::After(span) => Some(at + *span),
+            End::On(when) => when.window.before.map(|before| (self.zero + before).max(at)),
+            End::Never | End::Tolerated | End::Act => None,
+        }
+    }
+
     /// Whether each fault that struck was healed or was an act: nothing stays broken by plan.
     pub(super) fn all_heal(&self) -> bool {
         let heals = |fault: &Fault| fault.until != End::Never || fault.kind == Kind::Supervise;
@@ -328,10 +350,11 @@ impl Injuries {
         }
         let on_hosts = found.hosts.iter().flat_map(|host| world.processes_on(*host));
         let whom = found.processes.iter().copied().chain(on_hosts).collect();
-        happened.whom.push((now, (state.fault.kind.name(), state.fault.is_climate()), whom));
-        if (&state.fault.kind, &state.fault.until) == (&Kind::Stop, &End::Tolerated) {
-            happened.stopped_for_good.extend(&found.processes);
+        if let (Kind::Stop | Kind::Freeze, End::Tolerated) = (&state.fault.kind, &state.fault.until)
+        {
+            happened.stopped_for_good.extend(&whom);
         }
+        happened.whom.push((now, (state.fault.kind.name(), state.fault.is_climate()), whom));
         let phrase = state.fault.kind.phrase(&state.fault.until);
         happened.lines.push((now, (found.phrase(world), phrase)));
         state.struck = Some((now, found));
@@ -361,10 +384,8 @@ impl Injuries {
 
     /// Of a fault that something ends, or else the end of that trigger's window.
     fn await_end(&mut self, index: usize, world: &mut World, targets: &Targets<'_>) {
-        if let End::On(when) = &self.states[index].fault.until
-            && let Some(before) = when.window.before
-        {
-            self.put((self.zero + before).max(world.now()), Action::Heal(index));
+        if let Some(end) = self.ends_by(&self.states[index].fault, world.now()) {
+            self.put(end, Action::Heal(index));
         }
         self.arm(index, Edge::Heal, world, targets);
     }
@@ -391,14 +412,16 @@ impl Injuries {
             return;
         }
         self.states[index].over = true;
-        self.let_go(index, &found, world);
+        let freed = self.freed(index, &found, world);
+        self.let_go(index, &freed, world);
         if let Kind::Typo { .. } = self.states[index].fault.kind {
             let mended = self.restart_with(None, &found.processes, (world, targets));
             mended.expect("only a new line can be without effect");
         }
-        let is_dark = self.states[index].fault.kind == Kind::PowerLoss;
-        happened.healed.push(if is_dark { now + blows::BOOT } else { now }); // its return disturbs
-        let phrase = self.states[index].fault.kind.healed_phrase().to_string();
-        happened.lines.push((now, (found.phrase(world), phrase)));
+        let kind = &self.states[index].fault.kind;
+        happened.healed.push(now + kind.aftermath());
+        if !freed.is_empty() {
+            happened.lines.push((now, (freed.phrase(world), kind.healed_phrase().to_string())));
+        }
     }
 }

@@ -9,7 +9,7 @@ use super::blows::on_disks;
 use crate::engine::id::HostId;
 use crate::engine::time::SimTime;
 use crate::engine::world::{Pace, World};
-use crate::faults::{Device, End, Kind};
+use crate::faults::{Device, Kind};
 
 impl Injuries {
     /// What lasts on a host, and what strikes it now, with its end where that is known.
@@ -24,10 +24,9 @@ impl Injuries {
             struck.hosts.contains(&host).then_some((&state.fault, *at))
         });
         let new = new.map(|index| (&self.states[index].fault, now));
-        lasts.chain(new).map(|(fault, at)| match fault.until {
-            End::After(span) => (&fault.kind, at + span),
-            End::On(_) | End::Never | End::Tolerated | End::Act => (&fault.kind, SimTime::NEVER),
-        })
+        lasts
+            .chain(new)
+            .map(|(fault, at)| (&fault.kind, self.ends_by(fault, at).unwrap_or(SimTime::NEVER)))
     }
 
     /// A device is as slow as the worst of them makes it.

@@ -68,13 +68,13 @@ impl Injuries {
         let fault = &self.states[index].fault;
         let trigger = match &self.states[index].when(edge)?.trigger {
             Trigger::Mark { mark, .. } => {
-                MarkTrigger { mark: Mark::named(mark), nth: 1, by: None, crash: None }
+                MarkTrigger { mark: Mark::named(mark), nth: None, by: None, crash: None }
             }
             Trigger::Step { mark, nth, effects } => {
                 let power = fault.kind == Kind::PowerLoss;
                 let by = Some(targets.processes(fault, world));
                 let crash = Some(Crash { effects: *effects, power });
-                MarkTrigger { mark: Mark::named(mark), nth: *nth, by, crash }
+                MarkTrigger { mark: Mark::named(mark), nth: Some(*nth), by, crash }
             }
             Trigger::Clock
             | Trigger::OthersOver
@@ -137,17 +137,12 @@ impl Injuries {
         let waits =
             |state: &State| state.armed.is_some_and(|armed| armed.number == Some(hit.trigger));
         let Some(index) = self.states.iter().position(waits) else { return };
-        let Some(armed) = self.states[index].armed else { return };
         if self.states[index].crash_point().is_some() {
             self.states[index].armed = None;
             return self.put(hit.at, Action::Crashed(index, hit.process));
         }
-        if !self.count(index, (hit.at, hit.process), world, who) {
-            let targets = Targets::of(who, self.seed);
-            let number = self.arm_mark(index, armed.edge, world, &targets);
-            if let Some(armed) = &mut self.states[index].armed {
-                armed.number = number;
-            }
+        if self.count(index, (hit.at, hit.process), world, who) {
+            world.disarm_mark(hit.trigger);
         }
     }
 

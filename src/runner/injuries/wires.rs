@@ -9,7 +9,7 @@ use crate::engine::id::{HostId, ProcessId};
 use crate::engine::intercept::Interception;
 use crate::engine::net::Between;
 use crate::engine::world::World;
-use crate::faults::{Direction, End, Group, Kind, Part, Shape, Unstruck};
+use crate::faults::{Direction, End, Fault, Group, Kind, Part, Shape, Unstruck};
 use crate::runner::targets::{Struck, Targets};
 
 /// Who loses whom.
@@ -28,10 +28,7 @@ impl Injuries {
         lost.dedup();
         let (from, to, both) = sides(reach.direction, hosts, &lost);
         let cut = if let Kind::Impair { by, .. } = kind {
-            let until = match self.states[index].fault.until {
-                End::After(span) => Some(world.now() + span),
-                End::Never | End::Tolerated | End::Act | End::On(_) => None,
-            };
+            let until = self.ends_by(&self.states[index].fault, world.now());
             world.impair(Between::new(from, to, both), *by, until)
         } else {
             world.cut(from, to, both)
@@ -76,8 +73,9 @@ impl Injuries {
         let Kind::Intercept { message, part, reach, nth, more, mishap } = &fault.kind else {
             return;
         };
+        let opposite = targets.opposite(fault, world);
         let processes_of = |groups: &[Group]| -> Vec<ProcessId> {
-            groups.iter().flat_map(|group| targets.processes_of(group, world)).collect()
+            groups.iter().flat_map(|group| opposite.processes_of(group, world)).collect()
         };
         let kept = processes_of(&reach.except);
         let mut others = processes_of(&reach.from);
@@ -120,6 +118,10 @@ impl Injuries {
             state.until = Some(world.now());
         }
         state.over = matches!(state.fault.until, End::Act | End::Never | End::Tolerated);
+        let Fault { kind, give_up, .. } = &state.fault;
+        let catches_more = matches!(kind, Kind::Intercept { more: 1.., .. });
+        let last = if catches_more { world.now() + *give_up } else { world.now() };
+        happened.healed.push(last + kind.aftermath());
         self.tell(index, found, world, happened);
     }
 }
@@ -154,8 +156,9 @@ fn parted(shape: Shape, order: &[HostId]) -> Vec<Parted> {
 }
 
 /// The other side of a fault on the wires, as roles are now.
-pub(super) fn far_side(kind: &Kind, world: &World, targets: &Targets<'_>) -> Vec<HostId> {
-    let Some(reach) = kind.reach() else { return Vec::new() };
+pub(super) fn far_side(fault: &Fault, world: &World, targets: &Targets<'_>) -> Vec<HostId> {
+    let Some(reach) = fault.kind.reach() else { return Vec::new() };
+    let targets = targets.opposite(fault, world);
     let hosts_of = |groups: &[Group]| -> Vec<HostId> {
         groups.iter().flat_map(|group| targets.hosts_of(group, world)).collect()
     };

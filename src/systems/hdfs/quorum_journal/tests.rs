@@ -545,7 +545,7 @@ fn a_journal_that_dies_between_decision_and_rename_rolls_forward() {
     // jn1 decides first, it needs no download; jn2 dies before the first effect of its decision.
     let mark = journalnode::marks::DECIDED.mark();
     let crash = Crash { effects: 0, power: false };
-    cluster.world.arm_mark(MarkTrigger { mark, nth: 2, by: None, crash: Some(crash) });
+    cluster.world.arm_mark(MarkTrigger { mark, nth: Some(2), by: None, crash: Some(crash) });
     let heard = cluster.tell(1, Order::Recover, 50_000); // jn3: four calls of ten connects
     assert_eq!(heard[0].0, "failed");
     assert!(!cluster.world.is_alive(cluster.journals[1]));
