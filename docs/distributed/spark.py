@@ -25,7 +25,7 @@ OF_MERGE = ("--junit", "--sarif", "--lang", "--format")
 def run(hadr, campaign, where, nth, parts):
     """The runs of one part, as hadr keeps them; `where`: the folder that paths begin in."""
     with tempfile.TemporaryDirectory() as folder:
-        part = ["--shard", f"{nth}/{parts}", "--jobs", "1", "--quiet", "--out", folder]
+        part = ["--shard", f"{nth}/{parts}", "--quiet", "--out", folder]
         command = [hadr, "compare", *campaign, *part]
         done = subprocess.run(command, cwd=where, stderr=subprocess.PIPE, text=True)
         if done.returncode != 0:
@@ -39,10 +39,12 @@ def main():
     parser.add_argument("--parts", type=int, default=64, help="several for each core")
     parser.add_argument("--out", type=pathlib.Path, default=pathlib.Path("reports/out/compare"))
     parser.add_argument("--hadr", default="hadr", help="the program, on driver and executors")
+    parser.add_argument("--jobs", default="1", help="threads of a task: spark.task.cpus")
     parser.add_argument("--quiet", action="store_true")
     for flag in OF_MERGE:
         parser.add_argument(flag)
     own, campaign = parser.parse_known_args()
+    campaign += ["--jobs", own.jobs]
     told = [f"{flag}={value}" for flag in OF_MERGE if (value := getattr(own, flag[2:]))] + ["--quiet"] * own.quiet
 
     spark = SparkSession.builder.appName("hadr").getOrCreate()

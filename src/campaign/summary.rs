@@ -163,6 +163,8 @@ pub struct ResourceSummary {
     pub services: Vec<String>,
     /// Share of the runs that ended in grade 0, 1, 2, 3.
     pub grades: [Share; 4],
+    /// The grade of each of those runs.
+    pub by_run: Vec<u8>,
     /// The longest time of any run in which two held it.
     pub dual_belief_most: SimDuration,
     /// In some run two still held it at the end.
@@ -222,6 +224,16 @@ impl CellSummary {
     pub fn is_audited(&self) -> bool {
         self.services.iter().any(|service| service.rpo.max.is_some())
     }
+}
+
+/// Runs in which any of these resources has ended in that grade; `None`: there is no resource.
+pub fn graded<'a>(
+    resources: impl Iterator<Item = &'a ResourceSummary> + Clone,
+    grade: usize,
+) -> Option<Share> {
+    let runs = resources.clone().next()?.by_run.len();
+    let has = |run: &usize| resources.clone().any(|one| usize::from(one.by_run[*run]) == grade);
+    Some(interval::rare((0..runs).filter(has).count() as u64, runs as u64))
 }
 
 impl Rpo {
@@ -318,7 +330,11 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
     let is_known = |loss: &&Loss| 0 < loss.lost_ops || loss.rpo.is_some();
     let lost_most = losses().map(|loss| loss.lost_ops).max().unwrap_or(0);
     let rtos: Vec<Rto> = all.iter().map(|one| one.measure.rto).collect();
-    let rto = Spread::of(rtos.iter().copied());
+    let mut rto = Spread::of(rtos.iter().copied());
+    // What is still open may be shorter so far than one that is over.
+    if let Some(Rto::LongerThan(span)) = &mut rto.max {
+        *span = rtos.iter().map(|rto| rto.span()).fold(*span, SimDuration::max);
+    }
     let first = |is: &dyn Fn(&ServiceRecord) -> bool| {
         let here = |record: &&Record| record.services.iter().any(|one| one.name == name && is(one));
         telling(records).find(here).map(|record| record.seed)
@@ -338,7 +354,7 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
         shown_by: ShownBy {
             p50: lasted(rto.sorted.get((rto.sorted.len().max(1) - 1) / 2).copied()),
             p95: lasted(rto.p95.as_ref().map(|p95| p95.at)),
-            max: lasted(rto.max),
+            max: lasted(rto.sorted.last().copied()),
             lost: first(&lost_so_much).filter(|_| 0 < lost_most),
         },
         rto,
@@ -407,10 +423,11 @@ fn resources(records: &[Record]) -> Vec<ResourceSummary> {
     let share = |count| interval::rare(count, runs);
     let summary = |(resource, grades): (&str, [u64; 4])| {
         let worst = grades.iter().rposition(|count| 0 < *count).filter(|grade| 0 < *grade);
-        let reached = |record: &&Record| {
-            let mut here = record.split_brain.iter().filter(|one| one.resource == resource);
-            here.any(|one| Some(usize::from(one.found.grade())) == worst)
+        let grade = |record: &Record| {
+            let here = record.split_brain.iter().find(|one| one.resource == resource);
+            here.map_or(0, |one| one.found.grade())
         };
+        let reached = |record: &&Record| Some(usize::from(grade(record))) == worst;
         let all = records.iter().flat_map(|record| &record.split_brain);
         let own = all.filter(|one| one.resource == resource);
         let services = own.clone().next().map(|one| one.services.clone());
@@ -418,6 +435,7 @@ fn resources(records: &[Record]) -> Vec<ResourceSummary> {
             resource: resource.to_owned(),
             services: services.unwrap_or_default(),
             grades: grades.map(share),
+            by_run: telling(records).map(grade).collect(),
             dual_is_open: own.clone().any(|one| one.found.dual_is_open),
             dual_belief_most: own.map(|one| one.found.dual_belief).max().unwrap_or_default(),
             shown_by: records.iter().find(reached).map(|record| record.seed),
@@ -462,6 +480,17 @@ fn paired(comparison: &Comparison) -> Vec<PairSummary> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_greatest_rto_is_not_below_one_that_was_seen() {
+        let s = SimDuration::from_secs;
+        let records = [Rto::Lasted(s(100)), Rto::LongerThan(s(5))].map(|rto| {
+            let mut record = crate::runner::sample::record();
+            record.services[1].measure.rto = rto;
+            record
+        });
+        assert_eq!(service(&records, "hdfs-meta-write").rto.max, Some(Rto::LongerThan(s(100))));
+    }
 
     #[test]
     fn a_phase_that_the_first_run_lacks_stands_where_it_happens() {

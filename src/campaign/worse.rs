@@ -63,15 +63,11 @@ pub struct Judgement {
 pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
     let mut judged = Vec::new();
     for (old, cell) in beside_baseline(summary) {
-        for criterion in criteria {
+        for criterion in criteria.iter().filter(|one| !is_blind(**one, [old, cell])) {
             for (what, mut worse, mut claim) in compare(*criterion, old, cell) {
                 if let (Some(false), unharmed @ 1..) = (worse, old.unharmed + cell.unharmed) {
                     (worse, claim) =
                         (None, format!("in {unharmed} runs no fault struck, or too early or late"));
-                }
-                if *criterion == Criterion::Rpo && !(old.is_audited() && cell.is_audited()) {
-                    (worse, claim) =
-                        (None, "no workload has writes that are read back".to_string());
                 }
                 judged.push(Judgement {
                     criterion: *criterion,
@@ -88,12 +84,14 @@ pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
 }
 
 /// What no number of runs decides: a disaster that strikes one side only, a service that only the
-/// baseline is asked for.
+/// baseline is asked for, losses that nobody looks for.
 pub fn unmatched(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
     let mut all = Vec::new();
     for (old, new) in beside_baseline(summary) {
-        for (of, why) in lacking(old, new) {
-            all.extend(criteria.iter().map(|criterion| Judgement {
+        for criterion in criteria {
+            let blind = is_blind(*criterion, [old, new])
+                .then(|| ("any service", "no workload has writes that are read back".to_string()));
+            all.extend(lacking(old, new).into_iter().chain(blind).map(|(of, why)| Judgement {
                 criterion: *criterion,
                 architecture: new.architecture.clone(),
                 disaster: new.disaster.clone(),
@@ -104,6 +102,12 @@ pub fn unmatched(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
         }
     }
     all
+}
+
+fn is_blind(criterion: Criterion, cells: [&CellSummary; 2]) -> bool {
+    criterion == Criterion::Rpo
+        && cells.iter().all(|cell| !cell.services.is_empty())
+        && !cells.iter().all(|cell| cell.is_audited())
 }
 
 fn lacking<'a>(old: &'a CellSummary, new: &CellSummary) -> Vec<(&'a str, String)> {

@@ -50,7 +50,7 @@ use crate::systems::Registry;
 /// What is set of `fault` and `every` is set in disasters, everything else in architectures. Files
 /// of the same name go by their paths.
 #[derive(Args)]
-#[command(after_long_help = super::EXIT_STATUS)]
+#[command(after_long_help = super::EXIT_STATUS_OF_DISASTERS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["junit", "sarif"])))]
 pub(super) struct CompareArgs {
     /// Architectures and disasters

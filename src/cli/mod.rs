@@ -64,7 +64,7 @@ Exit status:
 const EXIT_STATUS_OF_DISASTERS: &str = "\
 Exit status:
   0    measured; disasters may break properties, which is told and fails nothing
-  1    an objective was missed (`years` and `sweep --screen` judge none)
+  1    an objective or a gate was missed (`years` and `sweep --screen` judge none)
   2    bad usage or bad input
   3    inconclusive: too few runs; in a sweep a fault never struck, or a checker gave up
   101  our own bug";

@@ -94,16 +94,21 @@ fn moment(text: &str) -> Result<SimTime, String> {
     parse_span(text, Some(Unit::Secs)).map(|span| SimTime::START + span)
 }
 
-/// From a second before the first fault of the worst outages to a second after their end; the whole
-/// run if nobody noticed anything.
+/// From a second before the first fault of the worst outages to a second after their end, and so
+/// that the first violation is within; the whole run if nobody noticed anything.
 fn outage(record: &Record) -> (SimTime, SimTime) {
     let margin = SimDuration::from_secs(1);
     let worst = record.services.iter().filter_map(|service| {
         service.measure.worst.and_then(|worst| service.measure.outages.get(worst))
     });
-    let (from, to): (Vec<_>, Vec<_>) = worst.map(|outage| (outage.onset, outage.to)).unzip();
+    let spans = worst.map(|outage| (outage.onset, outage.onset + outage.rto.span()));
+    let (from, to): (Vec<_>, Vec<_>) = spans.unzip();
+    // What the audit or an objective finds is dated at the end.
+    let broken =
+        record.violations.iter().map(|one| one.at).filter(|at| *at < record.ended_at).min();
     match (from.into_iter().min(), to.into_iter().max()) {
         (Some(from), Some(to)) => {
+            let (from, to) = broken.map_or((from, to), |at| (from.min(at), to.max(at)));
             let before = from.since_start().saturating_sub(margin);
             (SimTime::START + before, to + margin)
         }

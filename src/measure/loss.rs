@@ -50,8 +50,8 @@ impl Loss {
         self.rpo.unwrap_or_default() + self.later
     }
 
-    /// While two servers go on with writes that conflict, each client finds its own on its side:
-    /// that nothing is missed says nothing.
+    /// Where two servers have writes that conflict, and the deposed one answers during the audit,
+    /// each client may find its own on its side: that nothing is missed says nothing.
     pub fn of_one_side(self) -> Loss {
         Loss { rpo: self.rpo.filter(|_| 0 < self.lost_ops), ..self }
     }
@@ -200,7 +200,7 @@ impl Tracker {
                 None => Loss { unaudited: loss.unaudited + u64::from(due(write.at)), ..loss },
             }
         });
-        let stretches = self.stretches();
+        let stretches = if loss.lost_ops == 0 { Vec::new() } else { self.stretches() };
         let oldest = stretches.first().map_or(SimDuration::ZERO, |first| first.age(onsets));
         let struck = stretches.iter().filter(|one| one.meets_one_of(onsets));
         let rpo = struck.map(|one| one.age(onsets)).fold(oldest, SimDuration::max);

@@ -122,6 +122,14 @@ pub struct ServiceMeasure {
 }
 
 impl ServiceMeasure {
+    /// The RTO if outages with no good request between them were one, where that is more: a later
+    /// fault has become the onset of the rest, since nobody asked for a stability window.
+    pub fn unbroken(&self) -> Option<SimDuration> {
+        let chains = self.outages.split_inclusive(|outage| outage.ended_by.is_some());
+        let spans = chains.filter_map(|chain| Some(chain.last()?.to.since(chain[0].onset)));
+        spans.max().filter(|span| self.rto.span() < *span)
+    }
+
     /// All requests, however they ended; zero if nobody calls the service.
     pub const fn requests(&self) -> u64 {
         self.acked + self.failed + self.unknown
@@ -225,6 +233,10 @@ impl Measures {
         } else if let Fact::Truncated { resource, position } = *fact {
             if let Some(tracker) = self.resource(resource) {
                 tracker.truncated(entry.by, position);
+            }
+        } else if let Fact::Promised { resource, term } = *fact {
+            if let Some(tracker) = self.resource(resource) {
+                tracker.promised(term);
             }
         } else if let Fact::Formatted { resource } = *fact {
             if let Some(tracker) = self.resource(resource) {

@@ -22,7 +22,7 @@
 //! when it goes on, and is unknown if it ends within a noticeable delay of that.
 //! Data that were damaged are an outage until they are repaired, and no part of unavailable.
 //! A gap between acknowledgements belongs to the faults that struck in it and to the last one
-//! before it.
+//! before it; the longest is told of those that belong to the onset of any outage.
 //!
 //! Here: one service's requests, online.
 //! Never here: how the service works.
@@ -380,8 +380,14 @@ impl Tracker {
         let worst = (0..outages.len()).max_by_key(|n| (outages[*n].rto, usize::MAX - n));
         let onset = worst.map(|worst| outages[worst].onset);
         let first_good = worst.and_then(|worst| outages[worst].first_good);
-        let gap_of = |strike: &&Strike| onset.is_none_or(|onset| strike.at == onset);
-        let gap = self.strikes.iter().filter(gap_of).map(|strike| strike.ack_gap).max();
+        let gap_of =
+            |at| self.strikes.iter().filter(move |one| one.at == at).map(|one| one.ack_gap);
+        let gap = match onset {
+            None => self.strikes.iter().map(|strike| strike.ack_gap).max(),
+            Some(worst) => {
+                gap_of(worst).next().and(outages.iter().flat_map(|one| gap_of(one.onset)).max())
+            }
+        };
         // What is written while data are damaged is lost by their restore, within that outage.
         let onsets: Vec<_> = if outages.is_empty() || self.was_damaged {
             self.struck.clone()

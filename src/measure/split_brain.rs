@@ -3,7 +3,8 @@
 //! Per resource. Grade 0: none. Grade 1, *dual belief*: two processes hold themselves active (or
 //! leading) at one instant. A process is *deposed* from the moment another claims the role it
 //! holds, until it claims the role anew; to come back under a term that has been overtaken is not
-//! that. Grade 2, *stale service*: a deposed process answered a
+//! that, and who claims it late, beside the holder of a term that copies have promised since, is
+//! deposed at once. Grade 2, *stale service*: a deposed process answered a
 //! read out of its own state. Grade 3, *divergence*: a deposed process acknowledged a write at or
 //! beyond the first position that its successor acknowledged under the claim. (A write of before
 //! whose confirmation arrives late lies below that position: the successor has recovered it.) So it
@@ -86,6 +87,8 @@ struct Claim {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
     claims: Vec<Claim>,
+    /// The highest term that a copy has promised; without promises terms are each process's own.
+    promised: Option<Term>,
     dual_since: Option<SimTime>,
     undecided: OrdMap<Position, (EventId, u64)>,
     /// Places that have two writes.
@@ -126,8 +129,13 @@ impl Tracker {
         }
     }
 
+    pub(super) fn promised(&mut self, term: Term) {
+        self.promised = self.promised.max(Some(term));
+    }
+
     /// Terms and positions are counted anew.
     pub(super) fn formatted(&mut self) {
+        self.promised = None;
         self.claims.retain(|claim| claim.held);
     }
 
@@ -138,7 +146,10 @@ impl Tracker {
 
     fn holds(&mut self, entry: &Stamped, role: Role, term: Option<Term>) {
         self.claims.retain(|claim| (claim.by, claim.role) != (entry.by, role));
-        self.claims.push(Claim {
+        let is_ahead = |claim: &Claim| claim.held && claim.role == role && term < claim.term;
+        let is_fenced = term.is_some() && term < self.promised;
+        let ahead = self.claims.iter().position(is_ahead).filter(|_| is_fenced);
+        let claim = Claim {
             by: entry.by,
             role,
             event: entry.event,
@@ -148,8 +159,11 @@ impl Tracker {
             acknowledged_first: None,
             wrote_last: None,
             returned: None,
-        });
-        self.undecided.clear(); // they concern the claim before
+        };
+        self.claims.insert(ahead.unwrap_or(self.claims.len()), claim);
+        if ahead.is_none() {
+            self.undecided.clear(); // they concern the claim before
+        }
     }
 
     pub(super) fn lost(&mut self, entry: &Stamped, role: Role) {
@@ -303,6 +317,7 @@ mod tests {
         Collides(u64),
         Keeps(u64),
         IsLedTo,
+        Promises(u64),
     }
 
     fn judge(script: &[(u64, ProcessId, Did)]) -> SplitBrain {
@@ -321,6 +336,7 @@ mod tests {
                 Did::AcksForAQuorum(position) => tracker.acknowledged(&entry, Position(*position)),
                 Did::Collides(position) => tracker.collided(&entry, Position(*position)),
                 Did::Keeps(position) => tracker.truncated(*by, Position(*position)),
+                Did::Promises(term) => tracker.promised(Term(*term)),
                 Did::IsLedTo => tracker.led(&entry),
             }
         }
@@ -339,6 +355,21 @@ mod tests {
             (6, NN2, Reads),
         ];
         assert_eq!(judge(&script), SplitBrain::default());
+    }
+
+    #[test]
+    fn a_late_claim_under_a_fenced_term_deposes_nobody_but_its_own_maker() {
+        use Did::{Claims, Promises, Reads, Returns};
+        let script = [
+            (3, NN2, Promises(3)),
+            (3, NN2, Claims),
+            (4, NN1, Returns(Role::Active, 2)),
+            (5, NN1, Reads),
+            (6, NN2, Reads),
+            (7, NN2, Reads),
+        ];
+        assert_eq!(judge(&script).stale_reads, 1);
+        assert_eq!(judge(&script[1..]).stale_reads, 2, "terms that each counts for itself");
     }
 
     #[test]

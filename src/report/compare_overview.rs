@@ -202,7 +202,11 @@ fn glance(
             }
             UNNOTICED.to_owned()
         }
-        (Some(at), _) | (None, Some(at @ Rto::LongerThan(_))) => rto_text(at),
+        (Some(at), _) => rto_text(at),
+        (None, Some(Rto::LongerThan(_))) => match service.rto.sorted.first() {
+            Some(least @ Rto::LongerThan(_)) => rto_text(*least),
+            Some(Rto::Lasted(_)) | None => "?".to_owned(),
+        },
         (None, Some(max)) => format!("≤ {}", rto_text(max)),
     };
     Glance { value, flags, lacking: false }

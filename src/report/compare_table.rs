@@ -9,7 +9,7 @@ use super::paint::Ink;
 use super::run_text::plural;
 use crate::campaign::summary::{
     CellSummary, Difference, Paired, Quantile, ResourceSummary, Rpo, Rto, ServiceSummary, Share,
-    Summary,
+    Summary, graded,
 };
 
 /// What a cell says, with what qualifies it beneath.
@@ -215,7 +215,7 @@ pub(super) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<S
             service.is_none_or(|service| one.services.iter().any(|name| name == service))
         };
         let seen = cell.split_brain.iter().filter(matters);
-        let share = seen.clone().map(|one| one.grades[grade]).max_by_key(|share| share.events)?;
+        let share = graded(seen.clone(), grade)?;
         let is_open = seen.clone().any(|one| one.dual_is_open);
         let longest = seen.map(|one| one.dual_belief_most).max()?;
         let window = (grade == 1).then(|| match longest.as_millis() {

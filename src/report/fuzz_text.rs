@@ -86,7 +86,7 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
         let runs = searched.violating.get(found.violation.property).copied().unwrap_or_default();
         let runs = plural(runs, "run");
         let _ = writeln!(out, "{property}, first by run {}, in {runs}:", found.run);
-        let _ = writeln!(out, "  {}", found.violation.claim);
+        let _ = writeln!(out, "  as it was drawn: {}", found.violation.claim);
     }
     if searched.found.is_empty() {
         out.push_str("nothing found\n");

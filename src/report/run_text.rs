@@ -204,6 +204,15 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
             };
             let ink = if rto.censored() { Ink::Bad } else { Ink::Strong };
             row("RTO", &paint.with(ink, &text));
+            if let Some(span) = measure.unbroken() {
+                row(
+                    "",
+                    &format!("{} s with outages between which nobody was served", rounded(span)),
+                );
+            }
+            if rto.censored() && outage.ended_by.is_some() && measure.served_at_end {
+                row("", &format!("no request was bad after {end}; raise run.horizon"));
+            }
             let first = measure.rto_first.map_or("none".to_owned(), |span| rounded(span) + " s");
             row("new clients", &format!("first served in time: {first}"));
         }
@@ -293,7 +302,8 @@ fn split_brain(page: &mut String, resources: &[ResourceRecord], paint: Paint) {
         (false, _) => line(page, &format!("\n{title}")),
     }
     for resource in split {
-        let (ink, text) = divided(&resource.found);
+        let (ink, rows) = divided(&resource.found);
+        let text = rows.join(&format!("\n{}", " ".repeat(resource.resource.chars().count() + 4)));
         line(page, &format!("  {}  {}", resource.resource, paint.with(ink, &text)));
     }
     if !whole.is_empty() {
@@ -301,7 +311,7 @@ fn split_brain(page: &mut String, resources: &[ResourceRecord], paint: Paint) {
     }
 }
 
-fn divided(found: &SplitBrain) -> (Ink, String) {
+fn divided(found: &SplitBrain) -> (Ink, Vec<String>) {
     let (writes, reads) = (found.conflicting_writes, found.stale_reads);
     let (ink, service) = match found.grade() {
         0 | 1 => (Ink::Doubt, None),
@@ -314,9 +324,11 @@ fn divided(found: &SplitBrain) -> (Ink, String) {
     let dual = rounded(found.dual_belief);
     let more = if found.dual_is_open { "> " } else { "" };
     let belief = (!found.dual_belief.is_zero()).then(|| format!("dual belief for {more}{dual} s"));
-    let text = service.into_iter().chain(belief).collect::<Vec<_>>().join("; ");
-    let since = found.first_at().map(|at| format!(", from {} s", thousandths(at)));
-    (ink, text + &since.unwrap_or_default())
+    let dated = [(service, found.first_at()), (belief, found.first[0].as_ref().map(|one| one.at))];
+    let dated = dated.into_iter().filter_map(|(text, at)| {
+        Some(text? + &at.map_or(String::new(), |at| format!(", from {} s", thousandths(at))))
+    });
+    (ink, dated.collect())
 }
 
 fn census(page: &mut String, rows: &[CensusRow], paint: Paint) {

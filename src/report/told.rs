@@ -38,10 +38,13 @@ impl Told {
 const ANNOTATIONS: usize = 5;
 
 /// XML has no control characters, escaped or not, and lacks two more.
-fn escape(text: &str) -> String {
+pub(super) fn for_xml(text: &str) -> String {
     let lacks = |c: char| c.is_control() && c != '\n' || matches!(c, '\u{fffe}' | '\u{ffff}');
-    let text = text.replace(lacks, " ");
-    quick_xml::escape::escape(text).into_owned()
+    text.replace(lacks, " ")
+}
+
+fn escape(text: &str) -> String {
+    quick_xml::escape::escape(for_xml(text)).into_owned()
 }
 
 /// One suite; a test case each.

@@ -16,7 +16,7 @@ use crate::collections::OrdMap;
 use crate::engine::core::Life;
 use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::{Fate, Kind, Unstruck, When};
+use crate::faults::{End, Fate, Kind, Unstruck, When};
 use crate::history::ServiceName;
 use crate::measure::{Loss, Measured};
 use crate::oracle::Gap;
@@ -117,9 +117,15 @@ impl Session {
         let exits = exits.collect();
         let mut split_brain: Vec<ResourceRecord> = Vec::new();
         let resources = self.names.resources.iter().zip(&self.names.owners);
-        for ((resource, owner), found) in resources.zip(before.split_brain) {
+        let mut of_two_sides = Vec::new();
+        let both = before.split_brain.into_iter().zip(&measured.split_brain);
+        for ((resource, owner), (found, audited)) in resources.zip(both) {
             let mut services = self.registry.reached_from(owner);
             services.retain(|service| self.names.services.iter().any(|name| name == service));
+            let deposed_answers = found.dual_is_open && found.stale_reads < audited.stale_reads;
+            if 0 < found.conflicting_writes && deposed_answers {
+                of_two_sides.extend_from_slice(&services);
+            }
             let services = services.into_iter().map(str::to_string).collect();
             split_brain.push(ResourceRecord { resource: resource.clone(), services, found });
         }
@@ -131,7 +137,10 @@ impl Session {
         let first_fault = faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min();
         let all = (0..).map(ServiceName).zip(self.names.services.iter().zip(measured.services));
         for (at, (service, mut measure)) in all.filter(|(_, (_, measure))| 0 < measure.requests()) {
-            let onset = measure.worst.map(|worst| measure.outages[worst].onset);
+            let onset = measure
+                .worst
+                .map(|worst| measure.outages[worst])
+                .map(|one| one.onset.max(one.from));
             if onset.is_some() && onset < first_fault && !self.measures.was_warm(at) {
                 gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
             }
@@ -139,8 +148,7 @@ impl Session {
                 let (service, unaudited) = (service.clone(), loss.unaudited);
                 gaps.push(Gap::AuditIncomplete { service, unaudited });
             }
-            let mut behind = split_brain.iter().filter(|one| one.services.contains(service));
-            if behind.any(|one| one.found.dual_is_open && 0 < one.found.conflicting_writes) {
+            if of_two_sides.contains(&service.as_str()) {
                 measure.loss = measure.loss.map(Loss::of_one_side);
             }
             let phases = Vec::new();
@@ -200,9 +208,17 @@ impl Session {
                 let (kind, target) = (kind.clone(), fault.target.of.phrase());
                 FaultRecord { at: None, kind, target, until: None }
             };
+            let is_overdue = |at| {
+                let End::On(when) = &fault.until else { return false };
+                let zero = SimTime::START + self.scenario.run.warm_up;
+                fault.kind.needs_time() && when.window.before.is_some_and(|end| zero + end <= at)
+            };
             let record = match injury.fate {
                 // It met the audit, and no client.
                 Fate::Struck { at, .. } if end < at => never(TOO_LATE),
+                Fate::Struck { at, until, .. } if until == Some(at) && is_overdue(at) => {
+                    never("it was due after its own end: jitter does not move `before`")
+                }
                 Fate::NeverStruck(Unstruck::NoTrigger)
                     if fault.when == When::at(fault.when.after) =>
                 {
@@ -238,9 +254,14 @@ fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<Timelin
         if !outage.rto.censored() && !goes_on {
             let after = outage.rto.span() + SimDuration::from_micros(500); // to the nearest
             let after = SimDuration::from_millis(after.as_millis());
-            let struck = faults.iter().any(|fault| fault.at.is_some_and(|at| at <= outage.onset));
-            let what = if struck { "the fault" } else { "it began, without a fault" };
-            line(outage.to, format!("good again, {after} s after {what}"));
+            let struck = faults.iter().filter_map(|fault| fault.at).min();
+            let what = match struck {
+                Some(at) if at <= outage.onset => "the fault",
+                Some(_) | None if outage.onset < outage.from => "run.measure_from",
+                Some(_) | None => "it began, without a fault",
+            };
+            let ends = outage.failed_by.map_or("good again", |_| "the last request fails");
+            line(outage.to, format!("{ends}, {after} s after {what}"));
         }
     }
     lines

@@ -142,6 +142,11 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
             .is_some_and(|loss| loss.is_ageless() || !loss.later.is_zero() && is_beyond(loss));
         measure == Measure::Rpo && is_about(objective, one) && is_so
     };
+    let is_split = |one: &ServiceRecord| {
+        measure == Measure::Rto
+            && one.name == objective.service.as_deref().unwrap_or(first)
+            && one.measure.unbroken().is_some_and(|span| !bound.holds(Some(span.as_nanos())))
+    };
     match bound.holds(value) {
         _ if of == Of::Design && !is_sure => Held::Unseen("too few runs"),
         false => Held::No { value, at: record.ended_at },
@@ -153,6 +158,9 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
         }
         true if may_be_more(objective, is_cut_short, &runs, of) => {
             Held::Unseen("in a longer run it would be more")
+        }
+        true if may_be_more(objective, is_split, &runs, of) => {
+            Held::Unseen("nobody was served between two outages: raise the rate, or run.stability")
         }
         true if of == Of::Design
             && may_be_more(objective, |one| is_cut_short(one) || is_ageless(one), &runs, of) =>
@@ -274,7 +282,9 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
             Some(Some(found().map(|one| u64::from(one.grade())).max().unwrap_or(0)))
         }
         Measure::DualBelief if found().any(|one| one.dual_is_open) => Some(None),
-        Measure::DualBelief => sum(&mut found().map(|one| one.dual_belief.as_nanos())),
+        Measure::DualBelief => {
+            span(Some(found().map(|one| one.dual_belief).max().unwrap_or_default()))
+        }
         Measure::StaleReads => sum(&mut found().map(|one| one.stale_reads)),
         Measure::ConflictingWrites => sum(&mut found().map(|one| one.conflicting_writes)),
     }
@@ -317,12 +327,22 @@ mod tests {
 
     fn with_rto(rto: Rto) -> Record {
         let mut record = sample::record();
+        record.services[1].measure.outages.clear();
         record.services[1].measure.rto = rto;
         record
     }
 
     fn asked(objective: Objective) -> Asked {
         Asked { objectives: vec![objective], service: "hdfs-meta-write".to_owned() }
+    }
+
+    #[test]
+    fn seconds_of_dual_belief_are_not_added_over_resources() {
+        let mut record = sample::record();
+        let dual = objective(Measure::DualBelief, Statistic::Each, 0);
+        let alone = value(&record, &dual, "");
+        record.split_brain.extend_from_within(..);
+        assert!(Some(Some(0)) < alone && alone == value(&record, &dual, ""));
     }
 
     /// Missed, and open.

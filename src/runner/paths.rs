@@ -90,7 +90,11 @@ impl Paths<'_> {
     ) -> Vec<Phase> {
         let Some(path) = self.of(measure) else { return Vec::new() };
         if let Some(unkept) = path.gap {
+            let worst = measure.worst.map(|worst| measure.outages[worst]);
             let why = match unkept {
+                Unkept::Onset if worst.is_some_and(|worst| worst.onset < worst.from) => {
+                    "it is measured from before any fault; jitter does not move run.measure_from"
+                }
                 Unkept::Onset => "its outage began before any fault",
                 Unkept::End => "its causes overflowed",
             };

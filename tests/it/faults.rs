@@ -22,16 +22,16 @@ impl FileReader for Text<'_> {
 }
 
 /// One ZooKeeper server, one client that writes, and these faults.
-fn run(faults: &str) -> Record {
+pub(crate) fn run(faults: &str) -> Record {
     run_on("zookeeper = 1", "zk-write", faults)
 }
 
 /// These processes, one client that writes, and these faults.
-fn run_on(roles: &str, service: &str, faults: &str) -> Record {
+pub(crate) fn run_on(roles: &str, service: &str, faults: &str) -> Record {
     run_seed(roles, service, faults, 0)
 }
 
-fn run_seed(roles: &str, service: &str, faults: &str, seed: u64) -> Record {
+pub(crate) fn run_seed(roles: &str, service: &str, faults: &str, seed: u64) -> Record {
     let text = format!(
         "[run]\nwarm_up = \"20s\"\nhorizon = \"5m\"\njitter = \"0s\"\n\
          [topology.roles]\n{roles}\n\
@@ -46,7 +46,7 @@ fn run_seed(roles: &str, service: &str, faults: &str, seed: u64) -> Record {
 }
 
 /// The longest silence of the writer, in whole seconds.
-fn silence_s(record: &Record) -> u64 {
+pub(crate) fn silence_s(record: &Record) -> u64 {
     let writes = &record.services[0].measure;
     writes.ack_gap.expect("writes before and after").as_nanos() / 1_000_000_000
 }
@@ -184,7 +184,7 @@ fn a_crash_point_strikes_whom_it_is_aimed_at_in_the_middle_of_a_step_or_says_tha
     assert_eq!(never.gaps.len(), 1, "{:?}", never.gaps);
 }
 
-fn fault(kind: &str, target: &str, fields: &str) -> String {
+pub(crate) fn fault(kind: &str, target: &str, fields: &str) -> String {
     format!("[[fault]]\nkind = \"{kind}\"\ntarget = \"{target}\"\n{fields}\n")
 }
 

@@ -129,3 +129,13 @@ fn a_shorter_horizon_is_no_better_design() {
     ]);
     assert!(text.contains("\"best\"") && !text.contains("smallest-step"), "{why}");
 }
+
+/// A transaction was under way in the primary that stopped; nobody calls that one any more.
+#[test]
+fn who_finds_its_writes_with_the_successor_has_lost_nothing() {
+    let [design, disaster] =
+        ["architectures/database/mysql-async", "disasters/database/freeze-20s"]
+            .map(|name| format!("{}/scenarios/{name}.toml", env!("CARGO_MANIFEST_DIR")));
+    let (text, ..) = outcome(&["run", &design, "--under", &disaster, "--seed=21"]);
+    assert!(text.contains("divergence") && text.contains("nothing lost"), "{text}");
+}

@@ -29,6 +29,7 @@ use crate::campaign::fuzz::leg::Leg;
 use crate::campaign::fuzz::{Depth, Found, Searched, VERSION};
 use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
+use crate::engine::digest::hash;
 use crate::engine::time::SimDuration;
 use crate::faults::Kind;
 use crate::faults::draw::Rare;
@@ -71,7 +72,7 @@ pub(super) struct FuzzArgs {
 
     /// Begin anew after so many runs; such legs are what --shard deals out
     #[arg(long, value_name = "N", default_value_t = LEG_RUNS, help_heading = "Search",
-          value_parser = clap::value_parser!(u64).range(1..))]
+          value_parser = clap::value_parser!(u64).range(16..))]
     leg: u64,
 
     #[command(flatten)]
@@ -373,7 +374,9 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     if doubt.is_some() {
         complain(&format!("inconclusive: {claim}"));
     }
-    args.ci.tell(&[Told { name, file, line: 1, property, claim, ..Told::default() }])?;
+    let (reproduce, fingerprint) = (name.clone(), report::run_json::hex(hash(file.as_bytes())));
+    let told = Told { name, file, line: 1, property, claim, ..Told::default() };
+    args.ci.tell(&[Told { reproduce, fingerprint, ..told }])?;
     doubt.map_or(Ok(()), |_| Err(Failure::Status(3)))
 }
 

@@ -107,6 +107,6 @@ impl Canvas<'_> {
         let style = TextStyle::from(("Helvetica, Arial, sans-serif", size).into_font())
             .color(&colour)
             .pos(Pos::new(horizontal, VPos::Center));
-        self.area.draw(&Text::new(text.to_owned(), at, style))
+        self.area.draw(&Text::new(crate::report::told::for_xml(text), at, style))
     }
 }
