@@ -119,8 +119,6 @@ pub struct Standing {
     pub worst: Option<Severity>,
     /// How many disasters end so.
     pub so_bad: usize,
-    /// After how many some service is not back, whatever else they do.
-    pub lasting: usize,
     /// Of how many.
     pub of: usize,
 }
@@ -132,7 +130,7 @@ pub fn standings(summary: &Summary) -> Vec<Standing> {
         let name = &cell.architecture;
         let at = found.iter().position(|one| one.architecture == *name).unwrap_or_else(|| {
             let architecture = name.clone();
-            found.push(Standing { architecture, worst: None, so_bad: 0, lasting: 0, of: 0 });
+            found.push(Standing { architecture, worst: None, so_bad: 0, of: 0 });
             found.len() - 1
         });
         let (severity, standing) = (cell.severity(), &mut found[at]);
@@ -141,8 +139,6 @@ pub fn standings(summary: &Summary) -> Vec<Standing> {
             continue;
         }
         standing.of += 1;
-        standing.lasting +=
-            usize::from(cell.services.iter().any(|one| one.by_time() == Severity::Lasting));
         if standing.worst < severity {
             (standing.worst, standing.so_bad) = (severity, 0);
         }
@@ -167,7 +163,6 @@ mod tests {
         assert_eq!(found, [lasting, minutes, damage, seconds, seconds, None]);
         let worst: Vec<_> = standings(&summary).iter().map(|one| (one.worst, one.of)).collect();
         assert_eq!(worst, [(lasting, 2), (minutes, 2), (damage, 1)]);
-        assert!(standings(&summary).iter().map(|one| one.lasting).eq([1, 0, 0]));
     }
 
     #[test]

@@ -218,7 +218,7 @@ fn service(service: &ServiceSummary) -> Value {
     })
 }
 
-fn share(share: &Share) -> Value {
+pub(super) fn share(share: &Share) -> Value {
     json!({
         "events": share.events,
         "of": share.of,

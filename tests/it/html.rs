@@ -204,3 +204,23 @@ fn it_opens_in_chinese_and_on_paper() {
     // The matrix, a page for each design, the terms.
     assert!((2..=5).contains(&pages), "{pages} pages");
 }
+
+#[test]
+fn the_headline_promises_no_data_that_nobody_has_read_back() {
+    const TELLS: &str = "<script>document.body.dataset.seen = $('head').textContent</script>";
+    let Some(browser) = browser() else {
+        eprintln!("skipped: no chromium or chrome on PATH, so nobody opened the page");
+        return;
+    };
+    for (service, said) in [("zk-write", "with all data"), ("zk-read", "No loss was seen, but")] {
+        let folder = Folder::new();
+        let design = format!(
+            "topology.roles.zookeeper = 3\nworkload = [{{ service = '{service}', rate = '2/s' }}]\n\
+             fault = [{{ kind = 'kill', target = 'zk1', at = '1s', for = '5s' }}]"
+        );
+        let (design, out) = (folder.file("one.toml", &design), folder.path("out"));
+        outcome(&["compare", &design, "--runs=2", "--out", &out.to_string_lossy()]);
+        let shown = opened(&browser, &(folder.read("out/report.html") + TELLS), &folder.path(""));
+        assert!(between(&shown, "data-seen=\"", "\"").contains(said), "{service}");
+    }
+}

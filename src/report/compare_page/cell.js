@@ -169,7 +169,9 @@ function numbers(cell, name) {
   const between = share => `${percent(share.lower)} … ${percent(share.upper)}`;
   const age = rpo.max && (service.rpo_censored
     ? say('not-audited')
-    : orMore(rpo.max.s, service.rpo_at_least));
+    : service.lost.events && !rpo.max.s
+      ? say('ageless')
+      : orMore(rpo.max.s, service.rpo_at_least));
   return make(
     'table',
     [
@@ -244,8 +246,8 @@ function timeline(name, { seed, faults, outages, lines }, open) {
     );
   const drawn = shape('svg', { viewBox: '0 0 440 46', class: 'timeline' }, [
     faults.map(([from, until, what]) => bar(from, until ?? end, 2, 'fault', what)),
-    spans.map(([from, to]) =>
-      bar(from, to, 14, 'outage', say('outage', { rto: span((to - from) / 1e6) })),
+    spans.map(([from, to, open]) =>
+      bar(from, to, 14, 'outage', say('outage', { rto: orMore((to - from) / 1e6, open) })),
     ),
     shape('path', { d: 'M4,36H436', class: 'rule' }),
     dots,

@@ -6,6 +6,7 @@ const number = n => n.toLocaleString(state.language);
 const money = n => `${number(n)} ${decision.currency}`;
 const orMore = (s, atLeast) =>
   s ? `${atLeast ? '≥\u00a0' : ''}${span(s)}` : say(atLeast ? 'not-known' : 'none');
+const isAudited = name => cells.some(cell => cell.architecture === name && cell.audited);
 const toDesign = name => make('a', called(name), '', { href: `#d${designs.indexOf(name)}` });
 /** What users miss in a year: time without service, and time whose writes are gone. */
 const missed = choice => choice.away_s + choice.lost_s;
@@ -210,7 +211,7 @@ function bills() {
   const row = one => [
     [toDesign(one.architecture), one.beaten ? make('small', say('beaten')) : null],
     orMore(one.away_s, one.away_at_least),
-    orMore(one.lost_s, one.lost_at_least),
+    orMore(one.lost_s, one.lost_at_least || !isAudited(one.architecture)),
     often(one),
     `${one.data_centres}${one.witnesses ? ` + ${one.witnesses}` : ''}`,
     one.copies,

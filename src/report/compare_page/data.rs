@@ -15,6 +15,7 @@ use crate::campaign::sweep::Axis;
 use crate::check::{Checked, Severity};
 use crate::engine::time::SimDuration;
 use crate::report::compare_json;
+use crate::report::compare_table::worst_grade;
 use crate::report::decimal::{ratio, seconds};
 use crate::report::run_page::{told, us};
 use crate::runner::record::{Record, TimelineLine, Weight};
@@ -33,6 +34,8 @@ pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
             "scenario_hash": manifest["cells"][at]["scenario_hash"],
             "survival": survival(cell),
             "losses": losses(cell),
+            "audited": cell.is_audited(),
+            "torn": torn(cell),
             "headline_service": cell.headline_service().map(|one| &one.name),
             "worst_service": cell.worst_service().map(|one| &one.name),
             "stories": stories.iter().map(story).collect::<Vec<_>>(),
@@ -91,7 +94,6 @@ fn standing(standing: &Standing) -> Value {
         "architecture": standing.architecture,
         "worst": standing.worst.map(|worst| worst.name()),
         "so_bad": standing.so_bad,
-        "lasting": standing.lasting,
         "of": standing.of,
     })
 }
@@ -112,6 +114,16 @@ fn survival(cell: &CellSummary) -> Value {
         (service.name.clone(), kept.map(|(_, one)| step(one)).collect())
     });
     Value::Object(services.collect::<Map<_, _>>())
+}
+
+/// By service, and under "" of all: runs with the worst grade of split brain, in any resource.
+fn torn(cell: &CellSummary) -> Value {
+    let names = cell.services.iter().map(|service| Some(&*service.name)).chain([None]);
+    let shares = names.filter_map(|name| {
+        let seen = worst_grade(cell, name).filter(|seen| 0 < seen.grade)?;
+        Some((name.unwrap_or_default().to_string(), compare_json::share(&seen.share)))
+    });
+    Value::Object(shares.collect())
 }
 
 /// By service: how old the oldest lost write was, in each run that lost any.

@@ -70,7 +70,8 @@ function splits(cell, name) {
   return found
     .filter(([, grade, share]) => grade && share.events)
     .sort((one, other) => other[1] - one[1] || other[2].events - one[2].events)
-    .slice(0, 1);
+    .slice(0, 1)
+    .map(([resource, grade, , ...rest]) => [resource, grade, cell.torn[name || ''], ...rest]);
 }
 
 /** How long its long runs take, unless that says nothing new. */
@@ -94,7 +95,9 @@ function entry(cell, worstName, label) {
   const { p50, max } = service.rto;
   const value = p50
     ? reached(p50.s, p50.censored)
-    : `${max.s ? '≤\u00a0' : ''}${reached(max.s, max.censored)}`;
+    : max.censored && service.censored < service.runs
+      ? '?'
+      : `${max.s ? '≤\u00a0' : ''}${reached(max.s, max.censored)}`;
   const gravest = cell.services[worstName];
   const whoseIs = name => make('small', named('service.', name), 'whose');
   const graver = [gravest.lost.events ? null : tail(gravest), flags(gravest), whoseIs(worstName)];

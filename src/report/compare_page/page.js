@@ -1,22 +1,35 @@
 // Page: what stands above and below the matrix; the switches.
 
+/** What may be said of a design. Colours go by 95 % of the runs; "every" and "all" go by all. */
+function fates({ architecture, worst }) {
+  const own = cells.filter(cell => cell.architecture === architecture && !cell.not_applicable);
+  const some = is => own.some(cell => Object.values(cell.services).some(is));
+  const grave = [worst === 'damage' && worst, some(one => one.rto.max?.censored) && 'lasting'];
+  if (grave.some(Boolean)) return grave;
+  const unseen = own.some(cell => cell.unharmed_runs || !cell.audited);
+  if (!unseen && !some(one => one.rpo_censored)) return [worst];
+  return ['unseen', worst === 'stale' && worst];
+}
+
 /** Designs by what the worst of the disasters does to them. */
 function answer() {
   const groups = [
     ['holds', ['unnoticed', 'seconds', 'minutes', 'long']],
     ['reads-stale', ['stale']],
+    ['not-all-seen', ['unseen']],
     ['stays-away', ['lasting']],
     ['damages', ['damage']],
   ];
   const line = ([key, steps]) => {
-    const is = (one, step) => one.worst === step || (step === 'lasting' && 0 < one.lasting);
+    const is = (one, step) => fates(one).includes(step);
     const found = data.standings.filter(one => steps.some(step => is(one, step)));
     if (!found.length) return null;
     const worst = steps.findLast(step => found.some(one => is(one, step)));
+    const mark = worst === 'unseen' ? 'long' : worst;
     const all = 2 < found.length && found.length === designs.length;
     const names = all ? [say('every-design')] : found.map(one => called(one.architecture));
     const list = names.flatMap((name, n) => [n ? say('comma') : null, make('b', name)]);
-    return make('li', [make('i', '', 'is ' + worst), make('span', [say(key), list])]);
+    return make('li', [make('i', '', 'is ' + mark), make('span', [say(key), list])]);
   };
   return make('ul', [advised(), lethal(), groups.map(line)], 'answer');
 }
@@ -27,7 +40,10 @@ function advised() {
   return (decision?.advice ?? []).map(({ why, architecture, lead }) => {
     const name = make('a', make('b', called(architecture)), '', { href: '#choice' });
     const doubt = lead?.may_be_chance ? make('span', say('by-chance'), 'doubt') : null;
-    const text = make('span', [say('why.' + why), say('colon'), name, doubt]);
+    const own = decision.choices.find(one => one.architecture === architecture);
+    const isBound = own.away_at_least || own.lost_at_least;
+    const bound = isBound ? make('span', ` · ${say('on-a-bound')}`, 'doubt') : null;
+    const text = make('span', [say('why.' + why), say('colon'), name, doubt, bound]);
     return make('li', [make('i', '', 'is seconds'), text]);
   });
 }
@@ -82,7 +98,8 @@ function head() {
 }
 
 function sure() {
-  const { runs } = data.summary;
+  const counted = cells.flatMap(cell => Object.values(cell.services).map(one => one.runs));
+  const runs = Math.min(data.summary.runs, ...counted);
   const [open, of] = data.not_seen_to_end;
   const models = Object.entries(data.models).map(([name, version]) => `${name} ${version}`);
   const hashes = cells

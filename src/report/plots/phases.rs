@@ -150,8 +150,8 @@ fn bars(
         }
     }
     let end = (scale.place(reached) + 8, top + 13);
-    let came_back = service.runs - service.censored;
-    let text = if 0 < service.censored {
+    let came_back = service.noticed.events.saturating_sub(service.censored);
+    let text = if came_back < service.runs {
         format!("{} s ({came_back} of {} runs)", brief(reached), service.runs)
     } else {
         format!("{} s", brief(reached))

@@ -145,8 +145,8 @@ function drawFaults(pen, x, box, label, stroke, height) {
     const text = `${fault.kind} ${fault.target}`;
     const about =
       `${text}\nat ${seconds(fault.at_s)}, ` +
-      (fault.until_s === null
-        ? 'never healed'
+      (fault.until_s === null || END < fault.until_s
+        ? 'not healed when the run ended'
         : fault.until_s > fault.at_s
           ? `healed after ${span(fault.until_s - fault.at_s)}`
           : 'an act');
@@ -361,7 +361,7 @@ function drawServices(pen, box, label) {
     for (const outage of service.outages) {
       const about =
         `${name} is bad from ${seconds(outage.from_s)} to ${seconds(outage.to_s)}` +
-        (outage.censored ? ', where the run ended' : '');
+        (outage.censored ? '; not seen to be over' : '');
       const area = box(outage.onset_s, outage.to_s, y, ROW, about);
       if (!area) continue;
       pen.fillStyle = hatch(pen, colour('fault'));

@@ -43,12 +43,11 @@ function violations() {
 
 function measures() {
   for (const [name, service] of services) {
-    const censored = service.outages.filter(one => one.censored).map(one => one.onset_s);
-    const onset = Math.min(...censored);
+    const lasted = service.outages.map(one => (one.censored ? END : one.to_s) - one.onset_s);
     const rto = !service.noticed
       ? 'nobody noticed'
       : service.rto_censored
-        ? `longer than ${seconds(END - onset)}`
+        ? `longer than ${seconds(Math.max(...lasted))}`
         : seconds(service.rto_s);
     const rows = service.phases.map(phase => {
       const swatch = make('i', '');
@@ -72,7 +71,8 @@ function measures() {
     const said = [
       `${all} requests`,
       `${service.failed} failed`,
-      `${service.unknown} unanswered`,
+      `${service.unknown} of unknown outcome`,
+      service.half_there ? `${service.half_there} half there` : null,
       service.lost_acked ? null : lost,
     ];
     $('measures').append(
@@ -93,7 +93,8 @@ function measures() {
         make('div', words[found.grade], 'large ' + (found.grade > 1 ? 'violated' : '')),
         make(
           'div',
-          `from ${seconds(found.first_at_s)}; dual belief for ${seconds(found.dual_belief_s)}, ` +
+          `from ${seconds(found.first_at_s)}; dual belief for ` +
+            `${found.dual_belief_censored ? '> ' : ''}${seconds(found.dual_belief_s)}, ` +
             `${found.stale_reads} stale reads, ${found.conflicting_writes} conflicting writes`,
           'faint',
         ),
