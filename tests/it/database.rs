@@ -72,6 +72,7 @@ fn lags(sets: &[&str], runs: u64) -> Vec<f64> {
 /// M/M/1: the replica is idle in 1 - rho of the time, and else behind by Exp(mu - lambda). With
 /// equal work it would be half as much.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn where_transactions_differ_a_lag_is_exponential() {
     let sets = [
         "config.mysql.hadr.mysqld.apply-work=150ms",

@@ -59,6 +59,7 @@ fn first_probe(others: usize) -> (f64, f64) {
 /// The paper has e / (e - 1) periods, for members that probe in step; here they do not, and it is
 /// one. The verdict comes at the end of the probe's period.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_death_is_noticed_after_a_period_whatever_the_number_of_members() {
     for count in [5, 12] {
         let noticed = |seed| {
@@ -148,6 +149,7 @@ fn rounds(live: usize, others: usize, fanout: usize) -> (f64, f64) {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn news_reach_everybody_in_a_number_of_rounds_that_grows_with_the_logarithm() {
     // One target a round: then it does not matter that a sender's targets differ.
     let never = s(1_000_000);

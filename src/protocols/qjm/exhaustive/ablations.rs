@@ -28,6 +28,7 @@ const ELSEWHERE: [&str; 6] =
     ["HDFS-3725", "HDFS-3906", "HDFS-10659", "HDFS-13145", "HDFS-16659", "HDFS-16690"];
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn each_rule_of_the_quorum_journal_is_needed() {
     for bug in BUGS.iter().filter(|bug| !ELSEWHERE.contains(&bug.name)) {
         assert!(ROWS.iter().any(|row| row.0 == bug.name), "{} has no row", bug.name);

@@ -75,6 +75,7 @@ fn no_order_of_messages_and_crashes_breaks_what_three_servers_agree_on() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_server_that_comes_as_a_copy_and_one_that_goes_break_nothing() {
     let late = Budget { elections: 1, delays: 1, ..TWO_CHANGES };
     for budget in [TWO_CHANGES, late, Budget { elections: 3, changes: 1, ..NOTHING }] {
@@ -83,6 +84,7 @@ fn a_server_that_comes_as_a_copy_and_one_that_goes_break_nothing() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn the_search_finds_each_planted_mistake() {
     let with = |servers, rules, budget| search(servers, Settings { rules, ..SETTINGS }, budget);
     let rules = Rules { commits_own_term_alone: false, ..Rules::HONEST };

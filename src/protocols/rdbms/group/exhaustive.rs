@@ -220,6 +220,7 @@ fn explore(start: World, seconds: u64) -> (usize, usize) {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_member_fails_at_any_moment_of_a_commit_and_any_two_messages_are_lost() {
     let mut world = World::new();
     assert!(world.propose(0) && world.propose(0) && !world.propose(1));

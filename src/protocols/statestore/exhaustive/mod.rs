@@ -92,6 +92,7 @@ fn after_any_two_deaths_one_statestored_is_active_and_all_listen_to_it() {
 /// There is no quorum. And whoever registers anew with the one that is about to give way follows
 /// it, and is not told that it has: the other one was active all the time, and tells nobody.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_cut_makes_two_active_and_may_leave_subscribers_with_the_standby() {
     let seen = OrdMap::from([(TWO_ACTIVE, 9_176), (TWO_CATALOGDS, 8_673), (DEAF, 8_151)]);
     assert_eq!(any_two(&deaths(), &cuts(), 0), (23_552, seen));

@@ -19,6 +19,7 @@ const FULL: [Death; 2] = [Blow::Full, Blow::Full];
 const FULL_POWER: [Death; 2] = [Blow::Full, Blow::Power];
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn each_rule_of_zab_is_needed() {
     for (name, ablate, blows, count) in ROWS {
         let mut rules = Rules::V3_9;
