@@ -1,6 +1,5 @@
 //! What is said between the processes, and to them.
 
-use hadr::engine::digest::hash;
 use hadr::engine::{Gate, Interface, Port};
 use hadr::history::{ContentHash, OpId};
 
@@ -81,5 +80,5 @@ impl Interface for Words {
 
 /// What an operation writes, as the history knows it.
 pub(crate) fn content(op: OpId) -> ContentHash {
-    ContentHash(hash(&op.0.to_le_bytes()))
+    ContentHash(op.0 + 1) // zero is nothing; a program in any language can say this
 }

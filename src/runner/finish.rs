@@ -141,8 +141,11 @@ impl Session {
                 .worst
                 .map(|worst| measure.outages[worst])
                 .map(|one| one.onset.max(one.from));
-            if onset.is_some() && onset < first_fault && !self.measures.was_warm(at) {
+            let was_cold = onset.is_some() && !self.measures.was_warm(at);
+            if was_cold && onset < first_fault {
                 gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
+            } else if was_cold && first_fault.is_none() && measure.acked == 0 {
+                gaps.push(Gap::Unseen { what: format!("{service} has never served anybody") });
             }
             if let Some(loss) = measure.loss.as_ref().filter(|loss| loss.unaudited != 0) {
                 let (service, unaudited) = (service.clone(), loss.unaudited);

@@ -2,7 +2,7 @@
 //!
 //! For each input the program is sent a line of JSON and answers with one: a list of what it wants
 //! done. It may look at nothing but its inputs, so a run repeats; a run that is forked starts the
-//! program again and tells it everything anew.
+//! program again and tells it everything anew. docs/PIPE.md has all inputs and wishes.
 //!
 //! ```text
 //! > {"now_ms":5120,"input":"message","conn":"keeper","message":{"granted":{"token":3}}}
@@ -22,12 +22,12 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::collections::OrdMap;
+use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, Position, ResourceName, Role, SharedLog, Term};
+use crate::history::{ContentHash, Fact, Position, ResourceName, Role, SharedLog, Term};
 
 /// What the program knows of its world.
 #[derive(Clone, Debug, Default)]
@@ -45,11 +45,15 @@ pub struct Surroundings {
 /// The daemon. All of its connections speak one interface.
 pub struct Piped<I> {
     surroundings: Surroundings,
-    /// All that this life was told.
-    told: SharedLog<String>,
+    /// All that this life was told, and what it answered.
+    told: SharedLog<(String, String)>,
     program: Option<Program>,
     conns: OrdMap<String, Conn>,
+    /// Names of connections that are no more: what is sent there is lost, and no mistake.
+    closed: OrdSet<String>,
     accepted: u64,
+    /// Timers in a row that were answered with a timer of no time.
+    spins: u32,
     timers: Vec<(String, Timer)>,
     speaks: PhantomData<fn() -> I>,
 }
@@ -70,9 +74,11 @@ struct Program {
 const PATIENCE_S: u64 = 30;
 /// Timers beyond 49 days, or their sums, are nobody's intent.
 const TIMER_MS_MAX: u64 = u32::MAX as u64;
+/// More timers of no time in a row are a loop, in which the run's time would never pass.
+const SPINS_MAX: u32 = 10_000;
 
 /// What the program wants done, in its order.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 enum Wish {
     Listen { port: u16 },
@@ -85,7 +91,12 @@ enum Wish {
     Lost { resource: String, role: String, term: u64 },
     TermBegun { resource: String, term: u64 },
     Restored { resource: String, position: u64 },
+    Acknowledged { resource: String, term: u64, position: u64, content: u64 },
     Exit,
+}
+
+fn wishes(answer: &str) -> Result<Vec<Wish>, String> {
+    serde_json::from_str(answer).map_err(|error| format!("{error}, in its answer {answer}"))
 }
 
 impl Program {
@@ -109,7 +120,19 @@ impl Program {
         Ok(Program { child, to, from: received })
     }
 
-    fn ask(&mut self, line: &str) -> Result<Vec<Wish>, String> {
+    /// If it answers otherwise, its state is not that which the forked world goes on from.
+    fn ask_again(&mut self, line: &str, before: &str) -> Result<(), String> {
+        let now = self.ask(line)?;
+        if now == before || wishes(&now)? == wishes(before)? {
+            return Ok(());
+        }
+        Err(format!(
+            "it is not deterministic; does it read a clock, or draw without a seed?\n  \
+             to the input {line}  it once said {before}\n  and now says {now}"
+        ))
+    }
+
+    fn ask(&mut self, line: &str) -> Result<String, String> {
         if let Ok(Ok(surplus)) = self.from.try_recv() {
             return Err(format!("more than one line for one input: {surplus}"));
         }
@@ -118,9 +141,7 @@ impl Program {
         #[expect(clippy::disallowed_types, reason = "it ends a run, and changes none")]
         let patience = std::time::Duration::from_secs(PATIENCE_S);
         match self.from.recv_timeout(patience) {
-            Ok(Ok(answer)) => serde_json::from_str(&answer)
-                .map_err(|error| format!("{error}, in its answer {answer}")),
-            Ok(Err(error)) => Err(error.to_string()),
+            Ok(answer) => answer.map_err(|error| error.to_string()),
             Err(RecvTimeoutError::Disconnected) => {
                 Err("it has ended; expected a line with a list".to_string())
             }
@@ -146,7 +167,9 @@ impl<I> Clone for Piped<I> {
             told: self.told.clone(),
             program: None,
             conns: self.conns.clone(),
+            closed: self.closed.clone(),
             accepted: self.accepted,
+            spins: self.spins,
             timers: self.timers.clone(),
             speaks: PhantomData,
         }
@@ -164,7 +187,9 @@ where
             told: SharedLog::default(),
             program: None,
             conns: OrdMap::new(),
+            closed: OrdSet::new(),
             accepted: 0,
+            spins: 0,
             timers: Vec::new(),
             speaks: PhantomData,
         }
@@ -182,20 +207,27 @@ where
         let asked = match self.program.take() {
             Some(program) => Ok(program),
             None => Program::start(command).and_then(|mut program| {
-                self.told.iter().try_for_each(|line| program.ask(line).map(drop))?;
+                self.told.iter().try_for_each(|(line, answer)| program.ask_again(line, answer))?;
                 Ok(program)
             }),
         };
         let answered = asked.and_then(|mut program| Ok((program.ask(&line)?, program)));
-        let (wishes, program) = answered.unwrap_or_else(|why| self.give_up(&why, told));
+        let (answer, program) = answered.unwrap_or_else(|why| self.give_up(&why, told));
+        let wishes = wishes(&answer).unwrap_or_else(|why| self.give_up(&why, told));
         self.program = Some(program);
-        self.told.push(line);
+        self.told.push((line, answer));
         wishes
     }
 
     fn name_of(&self, conn: Conn) -> Option<String> {
         let known = self.conns.iter().find(|(_, known)| **known == conn);
         known.map(|(name, _)| name.clone())
+    }
+
+    fn forget(&mut self, name: &str) -> Option<Conn> {
+        let conn = self.conns.remove(name)?;
+        self.closed.insert(name.to_string());
+        Some(conn)
     }
 
     /// The input as the program hears it. `None`: it would mean nothing to it.
@@ -222,9 +254,10 @@ where
                 let message = serde_json::to_value(&message).expect("a message is data");
                 json!({ "input": "message", "conn": self.name_of(conn)?, "message": message })
             }
+            Input::Connection(_, ConnEvent::Drained) => return None,
             Input::Connection(conn, _) => {
                 let name = self.name_of(conn)?;
-                self.conns.remove(&name);
+                self.forget(&name);
                 json!({ "input": "closed", "conn": name })
             }
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) | Input::Admin(_) => return None,
@@ -245,16 +278,20 @@ where
             Wish::Connect { to, port, conn } => {
                 let peer = self.surroundings.peers.get(&to).copied();
                 let peer = peer.ok_or_else(|| format!("there is no peer \"{to}\""))?;
-                self.conns.insert(conn, ctx.connect::<I>(peer, Port(port)));
+                if let Some(older) = self.conns.insert(conn, ctx.connect::<I>(peer, Port(port))) {
+                    ctx.close(older);
+                }
             }
             Wish::Send { conn, message } => {
                 let message = serde_json::from_value(message).map_err(|error| error.to_string())?;
                 if let Some(conn) = self.conns.get(&conn) {
-                    ctx.send::<I>(*conn, message); // else it has just been closed
+                    ctx.send::<I>(*conn, message);
+                } else if !self.closed.contains(&conn) {
+                    return Err(format!("there never was a connection \"{conn}\""));
                 }
             }
             Wish::Close { conn } => {
-                if let Some(conn) = self.conns.remove(&conn) {
+                if let Some(conn) = self.forget(&conn) {
                     ctx.close(conn);
                 }
             }
@@ -291,6 +328,11 @@ where
                 let (resource, position) = (resource(&of)?, Position(position));
                 ctx.note(Fact::Restored { resource, position });
             }
+            Wish::Acknowledged { resource: of, term, position, content } => {
+                let (resource, term) = (resource(&of)?, Term(term));
+                let (position, content) = (Position(position), ContentHash(content));
+                ctx.note(Fact::Acknowledged { resource, term, position, content });
+            }
             Wish::Exit => ctx.exit("its program says so"),
         }
         Ok(())
@@ -302,9 +344,18 @@ where
     I::Message: Serialize + DeserializeOwned,
 {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        let is_timer = matches!(input, Input::Timer(_));
         let Some(mut told) = self.heard(input, ctx) else { return };
         told["now_ms"] = json!(ctx.now().monotonic.as_nanos() / 1_000_000);
-        for wish in self.ask(&told) {
+        let wishes = self.ask(&told);
+        if is_timer {
+            let is_spinning = wishes.iter().any(|wish| matches!(wish, Wish::Arm { ms: 0, .. }));
+            self.spins = if is_spinning { self.spins + 1 } else { 0 };
+        }
+        if SPINS_MAX <= self.spins {
+            self.give_up(&format!("{SPINS_MAX} timers of 0 ms in a row; wait 1 ms or more"), &told);
+        }
+        for wish in wishes {
             if let Err(why) = self.carry_out(wish, ctx) {
                 self.give_up(&why, &told);
             }

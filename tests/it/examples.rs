@@ -10,7 +10,6 @@ use hadr::measure::Rto;
 use hadr::oracle::Verdict;
 use hadr::runner::{Record, Session, Watch};
 use hadr::scenario::{Document, Scenario, Vocabulary, load};
-use hadr::systems::piped::{Piped, Surroundings};
 use hadr::systems::{Registry, RoleSpec, System};
 
 use crate::cases::Disk;
@@ -30,7 +29,7 @@ mod gate_found_open;
 mod lock_on_the_path;
 #[expect(dead_code, reason = "its main is the command line")]
 #[path = "../../examples/my_controller/main.rs"]
-mod my_controller;
+pub(crate) mod my_controller;
 #[expect(dead_code, reason = "its main is the command line")]
 #[path = "../../examples/my_zkfc.rs"]
 mod my_zkfc;
@@ -151,44 +150,6 @@ fn a_controller_in_python_is_run_and_its_bug_is_found() {
     let found = fuzz.root(4).runs(4).check().expect_err("it does not wait for the keeper");
     let hadr::fuzz::Finding::Broken { property, .. } = found else { panic!("{found}") };
     assert_eq!(property, "audit/acked-writes-survive");
-}
-
-struct Mute;
-
-impl hadr::engine::Interface for Mute {
-    const NAME: &'static str = "Mute";
-    type Message = ();
-    fn kind((): &()) -> &'static str {
-        "nothing"
-    }
-    fn bytes((): &()) -> u32 {
-        0
-    }
-}
-
-/// The user's program is the user's input: no panic, and no bug of ours.
-#[test]
-fn a_program_that_fails_is_bad_input_and_what_it_was_told_is_said() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/python.toml");
-    fn shell(script: &str) -> Box<dyn Process> {
-        let command = ["sh", "-c", script].map(str::to_string).to_vec();
-        Box::new(Piped::<Mute>::new(Surroundings { command, ..Surroundings::default() }))
-    }
-    const ROLE: RoleSpec = my_controller::MINE.roles[0][0];
-    const NEVER: &str = r#"read a; echo '[{"arm":{"timer":"t","ms":9223372036854775807}}]'"#;
-    const FAULTY: &[RoleSpec] = &[
-        RoleSpec { name: "ends-at-once", build: |_, _| Ok(shell("false")), ..ROLE },
-        RoleSpec { name: "waits-for-ever", build: |_, _| Ok(shell(NEVER)), ..ROLE },
-    ];
-    const SYSTEM: System =
-        System { roles: &[my_controller::MINE.roles[0], FAULTY], ..my_controller::MINE };
-    for (role, said) in FAULTY.iter().zip(["false`: it ", "expected at most"]) {
-        let replaced = format!("topology.replace.lease-server={}", role.name);
-        let fuzz = hadr::fuzz::Fuzz::of(path).with(SYSTEM).set(&replaced).runs(1);
-        let Err(hadr::fuzz::Finding::BadInput(why)) = fuzz.check() else { panic!("it ran") };
-        assert!(why.starts_with("the program `sh -c ") && why.contains("started"), "{why}");
-        assert!(why.contains(said), "{why}");
-    }
 }
 
 /// Fails when a timer of a second takes two.

@@ -32,6 +32,7 @@ mod metastore;
 mod observers;
 mod parts;
 mod phases;
+mod piped;
 mod planted;
 mod progress;
 mod rest;

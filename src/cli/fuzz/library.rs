@@ -15,8 +15,8 @@ use std::path::PathBuf;
 
 use super::design::{Design, LEG_RUNS, Manner};
 use crate::campaign::pool::Pool;
-use crate::cli::Failure;
 use crate::cli::common::SetArgs;
+use crate::cli::{Failure, caught};
 use crate::faults::draw::Rare;
 use crate::systems::{Registry, System};
 
@@ -136,11 +136,16 @@ impl Fuzz {
         let pool = Pool::of(None);
         let searched = design.search(how, &pool).map_err(Finding::of)?;
         let Some(found) = searched.found.first() else {
-            let doubt = design.doubt(&searched).map_err(Finding::of)?;
+            let doubt = caught(design.reproduce.clone(), || design.doubt(&searched));
+            let doubt = doubt.map_err(Finding::of)?;
             return doubt.map_or(Ok(()), |why| Err(Finding::Inconclusive(why.to_string())));
         };
-        let stored = design.store(found, &pool).map_err(Finding::of)?;
-        let property = found.violation.property.to_string();
+        let (property, claim) = (found.violation.property.to_string(), &found.violation.claim);
+        let stored = design.store(found, &pool).map_err(|failure| {
+            design.rescue(&searched.breaking, None);
+            let why = Finding::of(failure);
+            Finding::BadInput(format!("{why}\nfound, and no small plan kept: {property}: {claim}"))
+        })?;
         Err(Finding::Broken { property, claim: stored.claim, file: stored.path })
     }
 }
