@@ -84,3 +84,12 @@ fn record(design: usize, disaster: usize, seed: u64) -> Record {
     }
     record
 }
+
+/// Makes it a run in which nothing struck, and nothing was noticed.
+pub(crate) fn spare(record: &mut Record) {
+    record.faults.iter_mut().for_each(|fault| fault.at = None);
+    for measure in record.services.iter_mut().map(|one| &mut one.measure) {
+        (measure.unavailable, measure.loss) = (SimDuration::ZERO, None);
+        (measure.rto, measure.worst) = (Rto::Lasted(SimDuration::ZERO), None);
+    }
+}

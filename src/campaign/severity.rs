@@ -111,7 +111,7 @@ impl CellSummary {
 }
 
 /// What a design comes to over all disasters that can strike it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Standing {
     /// The design's name.
     pub architecture: String,
@@ -121,6 +121,10 @@ pub struct Standing {
     pub so_bad: usize,
     /// Of how many.
     pub of: usize,
+    /// After how many some run ends within an outage, be those too few for a severity.
+    pub lasting: usize,
+    /// Every run was struck in time, and had its writes read back.
+    pub is_all_seen: bool,
 }
 
 /// Every design, in the order of the plan.
@@ -130,12 +134,16 @@ pub fn standings(summary: &Summary) -> Vec<Standing> {
         let name = &cell.architecture;
         let at = found.iter().position(|one| one.architecture == *name).unwrap_or_else(|| {
             let architecture = name.clone();
-            found.push(Standing { architecture, worst: None, so_bad: 0, of: 0 });
+            found.push(Standing { architecture, is_all_seen: true, ..Standing::default() });
             found.len() - 1
         });
         let (severity, standing) = (cell.severity(), &mut found[at]);
-        let is_unstruck = cell.unharmed == cell.passed + cell.violated + cell.inconclusive;
-        if severity.is_none() || is_unstruck && severity == Some(Severity::Unnoticed) {
+        standing.lasting += usize::from(cell.services.iter().any(|one| 0 < one.censored));
+        for service in &cell.services {
+            standing.is_all_seen &=
+                service.rpo_censored == 0 && cell.unharmed == 0 && cell.is_audited();
+        }
+        if severity.is_none() || cell.is_unstruck() && severity == Some(Severity::Unnoticed) {
             continue;
         }
         standing.of += 1;
@@ -163,6 +171,20 @@ mod tests {
         assert_eq!(found, [lasting, minutes, damage, seconds, seconds, None]);
         let worst: Vec<_> = standings(&summary).iter().map(|one| (one.worst, one.of)).collect();
         assert_eq!(worst, [(lasting, 2), (minutes, 2), (damage, 1)]);
+    }
+
+    #[test]
+    fn a_single_run_that_is_not_back_or_not_struck_is_in_a_standing() {
+        let with = |change: fn(&mut crate::runner::Record)| {
+            let mut comparison = sample::comparison(120);
+            change(&mut comparison.records[1][0]);
+            let standing = standings(&summarize(&comparison)).remove(1);
+            assert_eq!(standing.worst, Some(Severity::Minutes));
+            (standing.lasting, standing.is_all_seen)
+        };
+        assert_eq!(with(|_| ()), (0, true));
+        assert_eq!(with(sample::spare), (0, false));
+        assert_eq!(with(|run| run.services[0].measure.rto = Rto::LongerThan(MINUTES_MAX)).0, 1);
     }
 
     #[test]

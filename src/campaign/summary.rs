@@ -224,6 +224,11 @@ impl CellSummary {
     pub fn is_audited(&self) -> bool {
         self.services.iter().any(|service| service.rpo.max.is_some())
     }
+
+    /// Whether no run had a fault that came in time: its numbers say nothing of its disaster.
+    pub const fn is_unstruck(&self) -> bool {
+        self.unharmed == self.passed + self.violated + self.inconclusive
+    }
 }
 
 /// Runs in which any of these resources has ended in that grade; `None`: there is no resource.
@@ -447,13 +452,14 @@ fn resources(records: &[Record]) -> Vec<ResourceSummary> {
 fn paired(comparison: &Comparison) -> Vec<PairSummary> {
     let cells: Vec<_> = comparison.plan.cells.iter().zip(&comparison.records).collect();
     let Some(baseline) = cells.first().map(|(cell, _)| &cell.architecture) else { return vec![] };
-    let ran = |records: &[Record]| !records.is_empty();
+    // Who was spared would win every pair.
+    let hit = |records: &[Record]| !records.iter().all(Record::is_blank);
     let mut found = Vec::new();
     for (other, records) in cells.iter().filter(|(cell, _)| cell.architecture != *baseline) {
         let first = cells
             .iter()
             .find(|(cell, _)| cell.architecture == *baseline && cell.disaster == other.disaster);
-        let Some((_, base)) = first.filter(|(_, base)| ran(base) && ran(records)) else { continue };
+        let Some((_, base)) = first.filter(|(_, base)| hit(base) && hit(records)) else { continue };
         for name in services(records) {
             let rto = |record: &Record| {
                 record.services.iter().find(|one| one.name == name).map(|one| one.measure.rto)

@@ -41,6 +41,8 @@ pub struct Year {
     pub lost: SimDuration,
     /// Or more: all that a run had written is gone, or its audit could not look at everything.
     pub lost_at_least: bool,
+    /// Writes of it were looked for at all: else `lost` says nothing.
+    pub is_audited: bool,
     /// What each disaster that has a rate contributes to both together, and whether some run of it
     /// ended before the service was back.
     pub parts: Vec<(String, SimDuration, bool)>,
@@ -127,7 +129,7 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
 
     let year = |(architecture, service): (&str, &str)| {
         let (mut away, mut terms, mut parts) = (0.0, Vec::new(), Vec::new());
-        let (mut lost, mut lost_at_least, mut unaudited) = (0.0, false, false);
+        let (mut lost, mut lost_at_least, mut is_audited) = (0.0, false, false);
         let (mut most, mut strikes) = ((0.0, ""), Vec::new());
         for (cell, records, every) in struck().filter(|of| of.0.architecture == architecture) {
             let runs = telling(records).filter_map(|record| {
@@ -150,8 +152,8 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             lost += rate * age;
             let stays_away = runs.iter().any(|one| one.measure.rto.censored());
             parts.push((cell.disaster.clone(), span(rate * (mean + age)), stays_away));
-            lost_at_least |= losses.iter().any(|loss| loss.rpo_at_least);
-            unaudited |= losses.iter().any(|loss| loss.rpo.is_none());
+            lost_at_least |= losses.iter().any(|loss| loss.rpo_at_least || loss.rpo.is_none());
+            is_audited |= !losses.is_empty();
         }
         Year {
             architecture: architecture.to_string(),
@@ -162,7 +164,8 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
             at_least: parts.iter().any(|(_, _, stays_away)| *stays_away),
             mostly: most.1.to_string(),
             lost: span(lost),
-            lost_at_least: lost_at_least || unaudited,
+            lost_at_least,
+            is_audited,
             parts,
         }
     };

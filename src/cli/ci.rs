@@ -52,6 +52,16 @@ impl CiArgs {
         done.or_else(|failure| self.tell(&[aborted(&failure, file, reproduce)]).and(Err(failure)))
     }
 
+    /// An earlier job's reports would pass for this one's, if it is refused or killed.
+    pub(super) fn remove_older(&self) {
+        for path in self.junit.iter().chain(&self.sarif) {
+            if path.symlink_metadata().is_ok_and(|found| found.is_file()) {
+                // What cannot be removed cannot be replaced, and that is told.
+                let _kept = std::fs::remove_file(path);
+            }
+        }
+    }
+
     /// Whether a file is to be written.
     pub(super) const fn is_asked(&self) -> bool {
         self.junit.is_some() || self.sarif.is_some()

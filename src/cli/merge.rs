@@ -37,7 +37,7 @@ pub(super) struct MergeArgs {
     folder: FolderArgs,
 
     #[command(flatten)]
-    ci: CiArgs,
+    pub(super) ci: CiArgs,
 
     #[command(flatten)]
     output: OutputArgs,

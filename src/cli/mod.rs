@@ -121,6 +121,10 @@ pub fn run(registry: Registry) -> ExitCode {
     let cli = Cli::parse();
     let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let line = common::quoted(&words.collect::<Vec<_>>());
+    let whose = match crate::systems::ALL.len() < registry.systems().len() {
+        true => "of a system that was added to hadr, or of hadr: see where it panicked",
+        false => "of hadr, not of the scenario; please report it",
+    };
     match caught(line, || dispatch(cli.command, registry)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(Failure::Status(status)) => ExitCode::from(status),
@@ -129,7 +133,7 @@ pub fn run(registry: Registry) -> ExitCode {
             ExitCode::from(2)
         }
         Err(Failure::Bug(reproduce)) => {
-            common::complain("error: this is a bug of hadr, not of the scenario; please report it");
+            common::complain(&format!("error: this is a bug {whose}"));
             common::complain(&format!("reproduce: {reproduce}"));
             ExitCode::from(101)
         }
@@ -137,6 +141,13 @@ pub fn run(registry: Registry) -> ExitCode {
 }
 
 fn dispatch(command: Command, registry: Registry) -> Outcome {
+    if let Command::Compare(compare::CompareArgs { ci, .. })
+    | Command::Merge(merge::MergeArgs { ci, .. })
+    | Command::Fuzz(fuzz::FuzzArgs { ci, .. })
+    | Command::Replay(replay::ReplayArgs { ci, .. }) = &command
+    {
+        ci.remove_older();
+    }
     match command {
         Command::Run(args) => run::run(&args, registry),
         Command::Compare(args) => compare::run(&args, registry),

@@ -45,7 +45,7 @@ pub(super) struct ReplayArgs {
     jobs: Option<NonZeroUsize>,
 
     #[command(flatten)]
-    ci: CiArgs,
+    pub(super) ci: CiArgs,
 }
 
 /// A run that `hadr run --out` stored.

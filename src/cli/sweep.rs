@@ -5,7 +5,7 @@
 //! Modelled on: hyperfine's parameter scans.
 
 use std::num::NonZeroUsize;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
@@ -202,6 +202,7 @@ impl SweepArgs {
         }
         write_files(&self.out, &files)?;
         self.parts.written(&self.out);
+        tell_older_plots(&self.out, &files);
         if files.len() == 1 && !self.style.quiet {
             complain("nothing is drawn: no time is above 0, or runs are too few for an interval");
         }
@@ -304,4 +305,15 @@ pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
         }
     }
     if args.screen { args.rank(registry, &words) } else { args.turn(registry, &words) }
+}
+
+/// Sweeps share a folder, and the plot of a loss that is mended would pass for this one's.
+fn tell_older_plots(folder: &Path, written: &[(String, Vec<u8>)]) {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let mut older = Vec::from_iter(entries.filter_map(|one| one.file_name().into_string().ok()));
+    older.retain(|name| name.ends_with(".svg") && written.iter().all(|(new, _)| new != name));
+    older.sort();
+    if !older.is_empty() {
+        complain(&format!("not of this sweep, in {}: {}", folder.display(), older.join(", ")));
+    }
 }

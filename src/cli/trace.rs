@@ -38,7 +38,8 @@ enum Form {
 /// Show a run event by event, draw it, or export it for a trace viewer
 ///
 /// In place of a scenario, a run.json that `hadr run --out` wrote will do: its run is repeated.
-/// Without --from, --to and --past the worst outage is shown, with a second before and after.
+/// Without --from, --to and --past the worst outage is shown, as far as to the first violation,
+/// with a second before and after.
 #[derive(Args)]
 pub(super) struct TraceArgs {
     #[command(flatten)]
@@ -120,13 +121,14 @@ fn outage(record: &Record) -> (SimTime, SimTime) {
 fn window(args: &TraceArgs, record: &Record, trace: &Trace) -> (SimTime, SimTime) {
     let end = record.ended_at;
     let through = |step: Option<&Step>| step.map_or(end, |step| end.max(step.at));
+    let last = through(trace.steps.last());
     let (from, to) = match args.past {
-        _ if args.audit => (end, through(trace.steps.last())),
+        _ if args.audit => (end, last),
         Some(event) => (SimTime::START, through(trace.step(EventId(event)))),
         None if args.from.or(args.to).is_some() => (SimTime::START, end),
         None => outage(record),
     };
-    (args.from.unwrap_or(from), args.to.unwrap_or(to))
+    (args.from.unwrap_or(from), args.to.unwrap_or(to).min(last))
 }
 
 /// The place in the record of a service whose outage has a path.
@@ -184,6 +186,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let wanted = Wanted { who, kind, from, to, past_of: args.past.map(EventId), path_of };
     let part = trace.only(&wanted).map_err(Failure::BadInput)?;
     if part.steps.is_empty() && part.messages.is_empty() || is_edn && part.requests.is_empty() {
+        let to = args.to.unwrap_or(to);
         let why = format!("nothing in this run is what was asked for, from {from} to {to} s");
         return Err(Failure::BadInput(why));
     }
@@ -201,5 +204,27 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
             print(&content);
             Ok(())
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runner::record::Violation;
+
+    #[test]
+    fn the_window_reaches_the_first_violation_but_not_one_of_the_audit() {
+        let mut record = crate::runner::sample::record();
+        record.services.retain(|service| !service.measure.rto.censored());
+        record.violations.clear();
+        let ((from, to), end, s) = (outage(&record), record.ended_at, SimDuration::from_secs);
+        let mut broken = |at| {
+            let (claim, evidence) = (String::new(), Vec::new());
+            record.violations.push(Violation { property: "a/b", at, claim, evidence });
+            outage(&record)
+        };
+        assert_eq!(broken(end), (from, to));
+        assert_eq!(broken(to + s(2)), (from, to + s(3)));
+        assert_eq!(broken(SimTime::START), (SimTime::START, to));
     }
 }

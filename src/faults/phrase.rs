@@ -60,7 +60,7 @@ impl Kind {
             Kind::DiskWipe { files: None } => "is killed and its disk wiped",
             Kind::DiskWipe { files: Some(files) } => &format!("is killed and loses its {files}s"),
             Kind::DiskCorrupt { .. } => "is killed and the end of its log corrupted",
-            Kind::Restart { .. } => "are restarted one after the other",
+            Kind::Restart { .. } => "is restarted, a process at a time",
             Kind::ClockJump { .. } => "has its clock set",
             Kind::ClockDrift { ppm } => &format!("has clocks that drift by {ppm} ppm"),
             Kind::Admin { command, arguments } => {

@@ -43,12 +43,12 @@ fn once_in(choice: &Choice) -> String {
 }
 
 fn row(choice: &Choice) -> [String; 10] {
-    let bill = choice.bill;
+    let (bill, lost) = (choice.bill, span(choice.lost, choice.lost_at_least));
     let witnesses = if 0 < bill.witnesses { format!("+{}", bill.witnesses) } else { String::new() };
     [
         choice.architecture.clone(),
         span(choice.away, choice.away_at_least),
-        span(choice.lost, choice.lost_at_least),
+        if choice.is_audited { lost } else { "not audited".to_owned() },
         once_in(choice),
         format!("{}{witnesses}", bill.data_centres),
         bill.copies.to_string(),
@@ -159,7 +159,8 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
                 format!("not weighed, since others lack it: {service} stays away after {disaster}");
             page.push_str(&format!("    {}\n", paint.with(Ink::Bad, &text)));
         }
-        for (ink, why, disasters) in [
+        for (ink, why, names) in [
+            (Ink::Bad, "not weighed, since others lack it: writes are lost of", &advice.loses),
             (Ink::Doubt, "charged with nothing for what did not strike it:", &advice.spared),
             (
                 Ink::Bad,
@@ -167,8 +168,8 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
                 &advice.unrated,
             ),
         ] {
-            if !disasters.is_empty() {
-                let text = format!("{why} {}", disasters.join(", "));
+            if !names.is_empty() {
+                let text = format!("{why} {}", names.join(", "));
                 page.push_str(&format!("    {}\n", paint.with(ink, &text)));
             }
         }

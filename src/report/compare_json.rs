@@ -79,6 +79,7 @@ fn year(year: &Year) -> Value {
         "mostly": year.mostly,
         "lost_s": seconds(year.lost),
         "lost_at_least": year.lost_at_least,
+        "audited": year.is_audited,
     })
 }
 
@@ -91,6 +92,7 @@ fn decision(decision: &Decision) -> Value {
             "away_at_least": choice.away_at_least,
             "lost_s": seconds(choice.lost),
             "lost_at_least": choice.lost_at_least,
+            "audited": choice.is_audited,
             "split_brains_in_a_million_years": choice.split_brains,
             "split_brain_mostly": choice.split.as_ref().map(|split| {
                 json!({ "disaster": split.disaster, "resource": split.resource,
@@ -117,6 +119,7 @@ fn decision(decision: &Decision) -> Value {
             "stays_away": one.stays_away.iter().map(|(service, disaster)| {
                 json!({ "service": service, "disaster": disaster })
             }).collect::<Vec<_>>(),
+            "loses": one.loses,
             "spared": one.spared,
             "unrated": one.unrated,
             "unless": one.unless.as_ref().map(|unless| json!({

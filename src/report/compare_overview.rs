@@ -102,8 +102,8 @@ pub fn overviews(summary: &Summary) -> Vec<Overview> {
     let owned = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     if let (&[design], [_, _, ..]) = (&designs[..], &services[..]) {
         let row = |cell: &CellSummary| {
-            let told = |_: &CellSummary, service: &ServiceSummary| {
-                of_service(service).into_iter().flatten().collect()
+            let told = |cell: &CellSummary, service: &ServiceSummary| {
+                of_service(cell, service).into_iter().flatten().collect()
             };
             let mut cells: Vec<Glance> =
                 services.iter().map(|service| glance(cell, service, told)).collect();
@@ -214,9 +214,9 @@ fn glance(
 
 /// What has to be said beside an RTO.
 pub fn flags(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
-    let [never, fitful, partial, lost, half] = of_service(service);
+    let [spared, never, fitful, partial, lost, half] = of_service(cell, service);
     let roles = worst_grade(cell, Some(&service.name)).and_then(|seen| of_roles(&seen, seen.name));
-    [never, fitful, partial, roles, lost, half].into_iter().flatten().collect()
+    [spared, never, fitful, partial, roles, lost, half].into_iter().flatten().collect()
 }
 
 /// The same, and beneath a dual belief its window: a table has more lines than width to spare.
@@ -235,8 +235,9 @@ fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
     (0 < events).then(|| Flag { text: text(), ink })
 }
 
-fn of_service(service: &ServiceSummary) -> [Option<Flag>; 5] {
+fn of_service(cell: &CellSummary, service: &ServiceSummary) -> [Option<Flag>; 6] {
     [
+        cell.is_unstruck().then(|| Flag { text: "no timely fault".to_owned(), ink: Ink::Doubt }),
         flag("never back", (service.censored, service.runs), Ink::Bad),
         flag("mostly up", (service.fitful, service.runs), Ink::Doubt),
         flag("some served", (service.partial, service.runs), Ink::Doubt),
@@ -299,6 +300,17 @@ mod tests {
         assert_eq!(flags(5, 5, false), "mostly up 1/10", "a late relapse");
         assert_eq!(flags(999, 5, false), "some served 1/10", "one client hangs");
         assert_eq!([flags(999, 999, false), flags(0, 1, true)], ["", ""]);
+    }
+
+    #[test]
+    fn who_was_spared_is_flagged_and_wins_no_pair() {
+        let mut comparison = sample::comparison(10);
+        let pairs = summarize(&comparison).paired.len();
+        comparison.records[1].iter_mut().for_each(sample::spare);
+        let summary = summarize(&comparison);
+        let Glance { value, flags, .. } = &overviews(&summary)[0].rows[1].1[0];
+        assert_eq!([value, &flags[0].text], [UNNOTICED, "no timely fault"]);
+        assert_eq!(summary.paired.len(), pairs - 1);
     }
 
     #[test]

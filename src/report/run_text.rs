@@ -204,11 +204,8 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
             };
             let ink = if rto.censored() { Ink::Bad } else { Ink::Strong };
             row("RTO", &paint.with(ink, &text));
-            if let Some(span) = measure.unbroken() {
-                row(
-                    "",
-                    &format!("{} s with outages between which nobody was served", rounded(span)),
-                );
+            if let Some(text) = unbroken(service) {
+                row("", &text);
             }
             if rto.censored() && outage.ended_by.is_some() && measure.served_at_end {
                 row("", &format!("no request was bad after {end}; raise run.horizon"));
@@ -241,7 +238,14 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     phases(page, service, paint);
 }
 
-fn lost(loss: &Loss) -> (Ink, String) {
+/// What the RTO does not count, if anything.
+pub(super) fn unbroken(service: &ServiceRecord) -> Option<String> {
+    let span = service.measure.unbroken()?;
+    Some(format!("{} s with outages between which nobody was served", rounded(span)))
+}
+
+/// The RPO, and what is gone.
+pub(super) fn lost(loss: &Loss) -> (Ink, String) {
     let bytes =
         if loss.lost_bytes == 0 { String::new() } else { format!(", {} bytes", loss.lost_bytes) };
     let sum = format!("lost {} acknowledged writes{bytes}", loss.lost_ops);

@@ -66,6 +66,17 @@ fn a_search_that_is_stopped_before_its_time_is_inconclusive() {
 }
 
 #[test]
+fn a_job_that_is_refused_leaves_no_report_of_an_earlier_one() {
+    let folder = Folder::new();
+    for command in ["fuzz", "replay", "compare"] {
+        let junit = folder.file("junit.xml", "all passed");
+        assert_eq!(outcome(&[command, "nowhere.toml", "--junit", &junit]).2, 2);
+        assert!(!std::path::Path::new(&junit).exists(), "{command}");
+    }
+    assert!(outcome(&["fuzz", "any.toml", "--leg", "17"]).1.contains("a multiple of 16"));
+}
+
+#[test]
 fn a_finding_that_cannot_be_written_is_told_all_the_same() {
     let folder = Folder::new();
     let design = format!("{}/scenarios/fuzz/zookeeper.toml", env!("CARGO_MANIFEST_DIR"));

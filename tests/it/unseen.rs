@@ -6,7 +6,7 @@
 
 use crate::cli::{Folder, KILL, SMALL, outcome};
 
-/// Holds six such lines against six runs: all that is printed, and the exit status.
+/// Holds six such lines against six runs: all that is printed and drawn, and the exit status.
 fn validate(scenario: &str, line: &str, sets: &[&str]) -> (String, i32) {
     let folder = Folder::new();
     let scenario = folder.file("drill.toml", scenario);
@@ -16,7 +16,8 @@ fn validate(scenario: &str, line: &str, sets: &[&str]) -> (String, i32) {
     words.extend(["--out", &out]);
     words.extend(sets.iter().flat_map(|set| ["--set", *set]));
     let (text, complaint, status) = outcome(&words);
-    (text + &complaint, status)
+    let drawn = std::fs::read(folder.path("out/plots/drill.svg")).unwrap_or_default();
+    (text + &complaint + &String::from_utf8_lossy(&drawn), status)
 }
 
 #[test]
@@ -29,6 +30,8 @@ fn a_drill_is_not_confirmed_by_what_was_not_seen() {
         (r#"{"clients_s": {"hdfs-meta-write": ["never"]}}"#, dead, 0, "agrees"),
         (r#"{"clients_s": {"hdfs-meta-write": [55]}}"#, dead, 1, "never"),
         (r#"{"outage_s": "never"}"#, dead, 0, "agrees"),
+        (r#"{"outage_s": "never", "watched_s": 9}"#, dead, 0, "\nwatched for 9 s\n"),
+        (r#"{"outage_s": "never", "outcomes": {"recovered": true}}"#, dead, 1, "in: recovered"),
         (r#"{"outage_s": "never", "watched_s": 7200}"#, dead, 2, "lengthen run.horizon"),
         (r#"{"outage_s": "never"}"#, "workload=[]", 2, "no [[workload]]"),
         (r#"{"outcomes": {"exited/zkfc": false}}"#, dead, 2, "has no zkfc"),

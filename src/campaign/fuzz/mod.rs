@@ -35,8 +35,8 @@ pub const VERSION: u64 = 9;
 
 /// Branches in a round.
 const BRANCHES: u64 = 32;
-/// Futures of a branch.
-const FUTURES: u64 = 16;
+/// Futures of a branch: so many runs are made at a time.
+pub const FUTURES: u64 = 16;
 /// One branch in so many parts at a step that few runs take.
 const AT_A_STEP: u64 = 3;
 /// Who plays a part by then plays it in this design, however short the warm-up.

@@ -26,7 +26,7 @@ use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, lines};
 use crate::campaign::fuzz::about::About;
 use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Depth, Found, Searched, VERSION};
+use crate::campaign::fuzz::{Depth, FUTURES, Found, Searched, VERSION};
 use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
 use crate::engine::digest::hash;
@@ -70,9 +70,9 @@ pub(super) struct FuzzArgs {
           conflicts_with = "sweep", value_parser = clap::value_parser!(u64).range(1..))]
     runs: u64,
 
-    /// Begin anew after so many runs; such legs are what --shard deals out
+    /// Begin anew after so many runs, a multiple of 16; such legs are what --shard deals out
     #[arg(long, value_name = "N", default_value_t = LEG_RUNS, help_heading = "Search",
-          value_parser = clap::value_parser!(u64).range(16..))]
+          value_parser = whole_branches)]
     leg: u64,
 
     #[command(flatten)]
@@ -283,6 +283,12 @@ impl FuzzArgs {
             also: &self.also,
         }
     }
+}
+
+/// Each leg would be rounded up, and the search be longer than --runs says.
+fn whole_branches(text: &str) -> Result<u64, String> {
+    let runs = text.parse().ok().filter(|runs: &u64| 0 < *runs && runs.is_multiple_of(FUTURES));
+    runs.ok_or_else(|| format!("expected a multiple of {FUTURES}, such as 4096"))
 }
 
 pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {

@@ -164,6 +164,9 @@ function numbers(cell, name) {
     return row(text, reached(one.s, one.censored), unique(ends).join(' … '), seed, one.censored);
   };
   const [split] = splits(cell, name);
+  const others = torn(cell, name).filter(
+    ([resource, { grades }]) => split && resource !== split[0] && grades[split[1]].events,
+  );
   const beside = against(cell, name);
   const atMost = say('exceeded', { share: percent(rto.max.exceeded_at_most) });
   const between = share => `${percent(share.lower)} … ${percent(share.upper)}`;
@@ -203,7 +206,7 @@ function numbers(cell, name) {
             say('split-brain'),
             say('grade.' + split[1]),
             [
-              split[0],
+              split[0] + (others.length ? ` +${others.length}` : ''),
               outOf(split[2]),
               split[4] && say('two-believe', { span: windowOf(split[4], split[5]) }),
             ]

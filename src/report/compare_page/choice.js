@@ -6,7 +6,6 @@ const number = n => n.toLocaleString(state.language);
 const money = n => `${number(n)} ${decision.currency}`;
 const orMore = (s, atLeast) =>
   s ? `${atLeast ? '≥\u00a0' : ''}${span(s)}` : say(atLeast ? 'not-known' : 'none');
-const isAudited = name => cells.some(cell => cell.architecture === name && cell.audited);
 const toDesign = name => make('a', called(name), '', { href: `#d${designs.indexOf(name)}` });
 /** What users miss in a year: time without service, and time whose writes are gone. */
 const missed = choice => choice.away_s + choice.lost_s;
@@ -35,7 +34,7 @@ function listed(key, kind, all, ink) {
 function advice() {
   const card = name => {
     const reasons = decision.advice.filter(one => one.architecture === name);
-    const [{ mostly, look, stays_away, spared, unrated, unless, lead }] = reasons;
+    const [{ mostly, look, stays_away, loses, spared, unrated, unless, lead }] = reasons;
     const own = decision.choices.find(one => one.architecture === name);
     const { cost, away_s, away_at_least, lost_at_least } = own;
     const away = orMore(away_s, away_at_least);
@@ -48,6 +47,7 @@ function advice() {
       mostly ? make('p', say('mostly', { disaster: named('disaster.', mostly) }), 'faint') : null,
       unless ? make('p', otherwise(unless), 'faint') : null,
       stays_away.map(one => make('p', unweighed(one), 'bad')),
+      listed('unweighed-losses', 'service.', loses, 'bad'),
       listed('spared', 'disaster.', spared, 'doubt'),
       listed('unrated', 'disaster.', unrated, 'bad'),
       command(look),
@@ -211,7 +211,7 @@ function bills() {
   const row = one => [
     [toDesign(one.architecture), one.beaten ? make('small', say('beaten')) : null],
     orMore(one.away_s, one.away_at_least),
-    orMore(one.lost_s, one.lost_at_least || !isAudited(one.architecture)),
+    one.audited ? orMore(one.lost_s, one.lost_at_least) : say('no-audit'),
     often(one),
     `${one.data_centres}${one.witnesses ? ` + ${one.witnesses}` : ''}`,
     one.copies,

@@ -34,7 +34,7 @@ pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
             "scenario_hash": manifest["cells"][at]["scenario_hash"],
             "survival": survival(cell),
             "losses": losses(cell),
-            "audited": cell.is_audited(),
+            "unstruck": cell.is_unstruck(),
             "torn": torn(cell),
             "headline_service": cell.headline_service().map(|one| &one.name),
             "worst_service": cell.worst_service().map(|one| &one.name),
@@ -95,6 +95,8 @@ fn standing(standing: &Standing) -> Value {
         "worst": standing.worst.map(|worst| worst.name()),
         "so_bad": standing.so_bad,
         "of": standing.of,
+        "lasting": standing.lasting,
+        "all_seen": standing.is_all_seen,
     })
 }
 

@@ -106,6 +106,7 @@ function entry(cell, worstName, label) {
     [
       make('strong', value),
       tail(service),
+      cell.unstruck ? make('em', say('no-timely-fault'), 'doubt') : null,
       flags(service),
       whose && service.severity !== 'unnoticed' ? whoseIs(name) : null,
       gravest === service ? null : make('span', graver, 'graver'),

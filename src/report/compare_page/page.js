@@ -1,14 +1,10 @@
 // Page: what stands above and below the matrix; the switches.
 
 /** What may be said of a design. Colours go by 95 % of the runs; "every" and "all" go by all. */
-function fates({ architecture, worst }) {
-  const own = cells.filter(cell => cell.architecture === architecture && !cell.not_applicable);
-  const some = is => own.some(cell => Object.values(cell.services).some(is));
-  const grave = [worst === 'damage' && worst, some(one => one.rto.max?.censored) && 'lasting'];
+function fates({ worst, lasting, all_seen }) {
+  const grave = [worst === 'damage' && worst, lasting && 'lasting'];
   if (grave.some(Boolean)) return grave;
-  const unseen = own.some(cell => cell.unharmed_runs || !cell.audited);
-  if (!unseen && !some(one => one.rpo_censored)) return [worst];
-  return ['unseen', worst === 'stale' && worst];
+  return all_seen ? [worst] : ['unseen', worst === 'stale' && worst];
 }
 
 /** Designs by what the worst of the disasters does to them. */

@@ -53,7 +53,9 @@ pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
         for (measure, point) in measures {
             let of = |cell: &CellSummary| {
                 let found = cell.services.iter().find(|one| one.name == service);
-                found.map(point).unwrap_or_default()
+                // A zero that nothing has put to the test would be the best point.
+                let tells = |one: &&ServiceSummary| !cell.is_unstruck() || 0 < one.noticed.events;
+                found.filter(tells).map(point).unwrap_or_default()
             };
             let points: Vec<sweep::Point> = summary.cells.iter().map(of).collect();
             let title = format!("{measure} of {service}");
@@ -137,6 +139,8 @@ mod tests {
     use super::*;
     use crate::campaign::sample;
     use crate::campaign::summary::summarize;
+    use crate::engine::time::SimDuration;
+    use crate::runner::record::{Record, Rto};
     use expect_test::expect_file;
 
     #[test]
@@ -169,6 +173,25 @@ mod tests {
         assert!(!says_so(&summary));
         summary.cells[2].services[0].rpo_at_least = true;
         assert!(says_so(&summary));
+    }
+
+    #[test]
+    fn a_curve_tells_zero_from_unknown_and_has_no_end_that_nobody_saw() {
+        let with = |runs: usize, change: fn(&mut Record)| {
+            let mut comparison = sample::comparison(8);
+            comparison.records[1][..runs].iter_mut().for_each(change);
+            let mut summary = summarize(&comparison);
+            summary.cells = [1, 2].map(|at| summary.cells[at].clone()).into();
+            let axes = [Axis { path: "a".into(), values: vec!["x".into(), "y".into()] }];
+            let (_, svg) = sweep(&summary, &axes).remove(0);
+            ["\n0\n", "\n?\n", "no upper end", "p95"].into_iter().find(|text| svg.contains(text))
+        };
+        const NONE: Rto = Rto::Lasted(SimDuration::ZERO);
+        const OPEN: Rto = Rto::LongerThan(SimDuration::from_secs(900));
+        assert_eq!(with(0, sample::spare), None);
+        assert_eq!(with(8, sample::spare), Some("\n?\n"));
+        assert_eq!(with(8, |run| run.services[0].measure.rto = NONE), Some("\n0\n"));
+        assert_eq!(with(3, |run| run.services[0].measure.rto = OPEN), Some("no upper end"));
     }
 
     #[test]

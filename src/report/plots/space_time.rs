@@ -15,9 +15,10 @@ use crate::report::decimal::{rounded, thousandths};
 use crate::runner::record::{Record, ServiceRecord};
 use crate::runner::trace::{Heard, Leg, Message, State, Trace};
 
-const WIDTH: i32 = 1_120;
+const WIDTH: i32 = 1_210;
 const LEFT: i32 = 130;
-const RIGHT: i32 = WIDTH - 16;
+/// Right of it an RTO has room.
+const RIGHT: i32 = WIDTH - 106;
 const ROW: i32 = 24;
 const AXIS: i32 = 78;
 /// Half the height of a bar.
@@ -71,7 +72,7 @@ pub fn draw(record: &Record, trace: &Trace, (from, to): (SimTime, SimTime)) -> O
         return None;
     }
     let count = |n: usize| i32::try_from(n).unwrap_or(0);
-    let with_phases = record.services.iter().filter(|service| !service.phases.is_empty()).count();
+    let harmed = record.services.iter().filter(|service| service.measure.worst.is_some());
     let seen = |fault: &usize| {
         let fault = &record.faults[*fault];
         let until = fault.until.unwrap_or(SimTime::NEVER);
@@ -80,7 +81,7 @@ pub fn draw(record: &Record, trace: &Trace, (from, to): (SimTime, SimTime)) -> O
     let faults: Vec<usize> = (0..record.faults.len()).filter(seen).collect();
     let top = AXIS + ROW * count(faults.len());
     let lanes_end = top + ROW * count(rows.len());
-    let height = lanes_end + 14 + (ROW + 6) * count(with_phases) + 10;
+    let height = lanes_end + 14 + (ROW + 6) * count(harmed.clone().count()) + 10;
     let size = (WIDTH.unsigned_abs(), height.unsigned_abs());
     picture(size, |canvas| {
         let diagram = Diagram { canvas, record, trace, faults, top, rows, from, to };
@@ -92,8 +93,8 @@ pub fn draw(record: &Record, trace: &Trace, (from, to): (SimTime, SimTime)) -> O
         for path in &diagram.trace.paths {
             diagram.path(path)?;
         }
-        let phases = record.services.iter().filter(|service| !service.phases.is_empty());
-        for (service, n) in phases.zip(0..) {
+        diagram.violation(lanes_end)?;
+        for (service, n) in harmed.zip(0..) {
             diagram.phases(service, lanes_end + 14 + ROW / 2 + (ROW + 6) * n)?;
         }
         Ok(())
@@ -138,8 +139,9 @@ impl Diagram<'_, '_> {
         for at in self.ticks() {
             let x = self.x(at);
             self.canvas.line((x, AXIS - 4), (x, height - 8), (LIGHT, 1))?;
-            let label =
-                format!("{} s", thousandths(at).trim_end_matches('0').trim_end_matches('.'));
+            let us = at.as_nanos() / 1_000;
+            let exact = format!("{}.{:06}", us / 1_000_000, us % 1_000_000);
+            let label = format!("{} s", exact.trim_end_matches('0').trim_end_matches('.'));
             let letters = Lettering::new(11, MIDDLE, Anchor::Middle);
             self.canvas.text((x, AXIS - 12), &label, letters)?;
         }
@@ -206,6 +208,21 @@ impl Diagram<'_, '_> {
         Ok(())
     }
 
+    /// The first one; it is named wherever it lies.
+    fn violation(&self, bottom: i32) -> Drawn {
+        let first = self.record.violations.iter().min_by_key(|one| one.at);
+        let Some(first) = first else { return Ok(()) };
+        let mut text = format!("{} is violated at {} s", first.property, thousandths(first.at));
+        if self.overlaps(first.at, first.at) {
+            text.push_str(" (dashed)");
+            let x = self.x(first.at);
+            for y in (AXIS..bottom).step_by(10) {
+                self.canvas.line((x, y), (x, y + 6), (BAD, 2))?;
+            }
+        }
+        self.canvas.text((RIGHT, 24), &text, Lettering::new(12, BAD, Anchor::Right))
+    }
+
     /// Those that went well are as many as the clients ask; the others are the point.
     fn requests(&self) -> Drawn {
         let bad = self.trace.requests.iter().filter(|request| request.heard != Heard::InTime);
@@ -228,7 +245,8 @@ impl Diagram<'_, '_> {
         };
         let messages: Vec<_> = self.trace.messages.iter().filter(within).collect();
         if MESSAGES_MAX < messages.len() {
-            return Ok(());
+            let text = format!("{} messages are not drawn: see --kind, --from", messages.len());
+            return self.canvas.text((RIGHT, 46), &text, Lettering::new(11, MIDDLE, Anchor::Right));
         }
         for message in messages {
             let (Some(y0), Some(y1)) = (self.y(message.from), self.y(message.to)) else { continue };
@@ -254,7 +272,10 @@ impl Diagram<'_, '_> {
         let beneath = HALF + 1;
         let mut before: Option<(i32, i32)> = None;
         for leg in legs.iter().filter(|leg| self.overlaps(leg.from, leg.to)) {
-            let (Some(y0), Some(y1)) = (self.y(leg.from_lane), self.y(leg.lane)) else { continue };
+            let (Some(y0), Some(y1)) = (self.y(leg.from_lane), self.y(leg.lane)) else {
+                before = None; // a bridge would lay this leg's time to another lane
+                continue;
+            };
             let (start, end) = ((self.x(leg.from), y0 + beneath), (self.x(leg.to), y1 + beneath));
             if let Some(before) = before {
                 self.canvas.line(before, start, (DARK, 2))?;
@@ -282,14 +303,16 @@ impl Diagram<'_, '_> {
             let text = format!("{} {} s", phase.name, rounded(phase.span));
             self.label(ends, y, &text, super::phases::ink_on(*colour))?;
         }
-        let end = (self.x(reached) + 6, y);
-        let text = format!("RTO {} s", rounded(reached.since(outage.onset)));
-        let width = text_width(&text, 12);
-        if end.0 + width < RIGHT {
-            self.canvas.fill((end.0 - 2, y - HALF), (end.0 + width, y + HALF), WHITE)?;
-            self.canvas.text(end, &text, Lettering::new(12, DARK, Anchor::Left))?;
+        let end = self.x(outage.onset + outage.rto.span());
+        if self.x(reached) < end {
+            self.canvas.fill((self.x(reached), y - ROW / 2), (end, y + ROW / 2), MIDDLE)?;
         }
-        Ok(())
+        let more = if measure.rto.censored() { "> " } else { "" };
+        let text = format!("RTO {more}{} s", rounded(measure.rto.span()));
+        let width = text_width(&text, 12);
+        let x = end + 6;
+        self.canvas.fill((x - 2, y - HALF), (x + width, y + HALF), WHITE)?;
+        self.canvas.text((x, y), &text, Lettering::new(12, DARK, Anchor::Left))
     }
 }
 
@@ -297,6 +320,7 @@ impl Diagram<'_, '_> {
 mod tests {
     use super::*;
     use crate::engine::time::SimDuration;
+    use crate::runner::record::{Rto, Violation};
     use crate::runner::sample;
 
     #[test]
@@ -311,5 +335,19 @@ mod tests {
         assert!(drawn("RTO 2.531 s") && !drawn("lock 0.003 s"), "what has no room is not written");
         assert_eq!(draw(&sample::record(), &Trace::default(), window), None);
         assert_eq!(draw(&sample::record(), &sample::trace(), (window.1, window.0)), None);
+    }
+
+    #[test]
+    fn who_is_not_back_and_what_is_violated_are_drawn_however_narrow_the_window() {
+        let at = |ms| SimTime::START + SimDuration::from_millis(ms);
+        let mut record = sample::record();
+        record.services[1].phases.clear();
+        record.services[1].measure.rto = Rto::LongerThan(SimDuration::from_secs(9));
+        let (claim, evidence) = (String::new(), Vec::new());
+        record.violations = vec![Violation { property: "a/b", at: at(30_001), claim, evidence }];
+        let svg = draw(&record, &sample::trace(), (at(30_000), at(30_003))).expect("a picture");
+        for text in ["RTO &gt; 9.000 s", "a/b is violated at 30.001 s (dashed)", "30.0005 s"] {
+            assert!(svg.contains(text), "{text}");
+        }
     }
 }

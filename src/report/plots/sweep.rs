@@ -19,6 +19,8 @@ const RIGHT: i32 = 860;
 const TOP: i32 = 70;
 const BOTTOM: i32 = 380;
 const CELL: i32 = 44;
+/// Between zero and the logarithmic scale above it.
+const BREAK: i32 = 34;
 
 /// A quantile with its interval.
 #[derive(Clone, Copy)]
@@ -27,9 +29,11 @@ pub(super) struct Level {
     at: SimDuration,
     /// It is longer than that.
     open: bool,
+    /// Its interval has no upper end: runs are not back, or not audited.
+    unbounded: bool,
 }
 
-/// Median and p95; none: too few runs, or the disaster is not applicable.
+/// Median and p95; none: too few runs tell, or the disaster did not strike.
 pub(super) type Point = [Option<Level>; 2];
 
 /// Of the RTO of a service.
@@ -37,7 +41,7 @@ pub(super) fn rto(service: &ServiceSummary) -> Point {
     [&service.rto.p50, &service.rto.p95].map(|quantile| {
         let Quantile { at, lower, upper, .. } = quantile.as_ref()?;
         let ends = [lower.span(), upper.span()];
-        Some(Level { ends, at: at.span(), open: at.censored() })
+        Some(Level { ends, at: at.span(), open: at.censored(), unbounded: upper.censored() })
     })
 }
 
@@ -49,7 +53,9 @@ pub(super) fn rpo(service: &ServiceSummary) -> Point {
     };
     [&service.rpo.p50, &service.rpo.p95].map(|quantile| {
         let Quantile { at, lower, upper, .. } = quantile.as_ref()?;
-        Some(Level { ends: [age(lower)?, age(upper)?], at: age(at)?, open: service.rpo_at_least })
+        let (at, upper, open) = (age(at)?, age(upper), service.rpo_at_least);
+        let ends = [age(lower)?, upper.unwrap_or(at)];
+        Some(Level { ends, at, open, unbounded: open || upper.is_none() })
     })
 }
 
@@ -61,7 +67,8 @@ fn spans(points: &[Point]) -> Option<(SimDuration, SimDuration)> {
 
 fn told(level: &Level) -> String {
     match (level.at, level.open) {
-        (SimDuration::ZERO, _) => "–".to_owned(),
+        (SimDuration::ZERO, false) => "0".to_owned(),
+        (SimDuration::ZERO, true) => "≥ 0".to_owned(),
         (span, false) => brief(span),
         (span, true) => format!("> {}", brief(span)),
     }
@@ -70,12 +77,28 @@ fn told(level: &Level) -> String {
 /// One knob: median and p95, each with its interval.
 pub(super) fn curve(title: &str, axis: &Axis, points: &[Point]) -> Option<String> {
     let (least, most) = spans(points)?;
-    let scale = Scale::logarithmic(least, most, (BOTTOM, TOP + 10));
+    let any = |is: fn(&Level) -> bool| points.iter().flatten().flatten().any(is);
+    let zero = any(|level| level.ends[0].is_zero()).then(|| (BOTTOM, "0".to_owned()));
+    let floor = if zero.is_some() { BOTTOM - BREAK } else { BOTTOM };
+    let scale = Scale::logarithmic(least, most, (floor, TOP + 10));
+    let legend = [
+        (true, "median (blue)"),
+        (points.iter().any(|[_, p95]| p95.is_some()), " and p95 (orange)"),
+        (true, ", with 95 % intervals"),
+        (any(|level| level.open), " · ≥: that or more"),
+        (any(|level| level.unbounded), " · arrow: no upper end"),
+        (
+            points.iter().any(|[median, _]| median.is_none()),
+            " · ?: not struck, or too few runs tell",
+        ),
+    ];
+    let note: String = legend.iter().filter_map(|(is, text)| is.then_some(*text)).collect();
     picture((WIDTH, 450), |canvas| {
-        let note = "median (blue) and p95 (orange) in seconds, with 95 % intervals";
-        let is_open = points.iter().flatten().flatten().any(|level| level.open);
-        let note = format!("{note}{}", if is_open { "; red: that or more" } else { "" });
-        frame(canvas, [title, &note], axis, scale.marks())?;
+        frame(canvas, [title, &note], axis, zero.into_iter().chain(scale.marks()))?;
+        for (_, at) in points.iter().zip(0..).filter(|([median, _], _)| median.is_none()) {
+            let middle = (across(axis, at), (TOP + BOTTOM) / 2);
+            canvas.text(middle, "?", Lettering::new(17, MIDDLE, Anchor::Middle))?;
+        }
         for level in 0..2 {
             line(canvas, (points, &|at| across(axis, at), &scale), level)?;
         }
@@ -145,16 +168,24 @@ fn line(
     let place = |span: SimDuration| if span.is_zero() { BOTTOM } else { scale.place(span) };
     let mut last = None;
     for (point, at) in points.iter().zip(0..) {
-        let Some(Level { ends: [lower, upper], at: value, open }) = point[level] else {
+        let Some(Level { ends: [lower, upper], at: value, open, unbounded }) = point[level] else {
             last = None;
             continue;
         };
         let here = (x(at), place(value));
-        canvas.line((here.0, place(lower)), (here.0, place(upper)), (colour, 1))?;
+        let tip = (here.0, if unbounded { TOP - 8 } else { place(upper) });
+        canvas.line((here.0, place(lower)), tip, (colour, 1))?;
+        if unbounded {
+            canvas.line((tip.0 - 4, tip.1 + 7), tip, (colour, 1))?;
+            canvas.line((tip.0 + 4, tip.1 + 7), tip, (colour, 1))?;
+        }
         if let Some(last) = last.replace(here) {
             canvas.line(last, here, (colour, 2))?;
         }
-        canvas.dot(here, 4, if open { BAD } else { colour })?;
+        canvas.dot(here, 4, colour)?;
+        if open {
+            canvas.text((here.0 - 7, here.1 - 9), "≥", Lettering::new(15, BAD, Anchor::Right))?;
+        }
     }
     Ok(())
 }

@@ -40,6 +40,9 @@ pub(super) fn draw(experiment: &Experiment) -> Option<String> {
             experiment.simulated, experiment.measured
         );
         canvas.text((16, 43), &note, Lettering::new(11, MIDDLE, Anchor::Left))?;
+        for (text, y) in objections(experiment).zip([22, 43]) {
+            canvas.text((884, y), &text, Lettering::new(12, BAD, Anchor::Right))?;
+        }
         for (row, n) in experiment.spans.iter().zip(0..) {
             let top = TOP + ROW * n;
             if n % 2 == 0 {
@@ -49,6 +52,15 @@ pub(super) fn draw(experiment: &Experiment) -> Option<String> {
         }
         Ok(())
     })
+}
+
+/// What speaks against the simulation, and is in no row.
+fn objections(experiment: &Experiment) -> impl Iterator<Item = String> {
+    let wrong = experiment.outcomes.iter().filter(|row| row.verdict == Match::Disagrees);
+    let wrong = Vec::from_iter(wrong.map(|row| row.name.as_str())).join(", ");
+    let wrong = (!wrong.is_empty()).then(|| format!("disagrees in: {wrong}"));
+    let runs = experiment.unharmed;
+    wrong.into_iter().chain((0 < runs).then(|| format!("no timely fault in {runs} of the runs")))
 }
 
 fn spans(of: &[Seen]) -> impl Iterator<Item = SimDuration> {
@@ -76,6 +88,10 @@ fn draw_row(canvas: &Canvas<'_>, row: &SpanRow, top: i32) -> Drawn {
     let p = row.spans.distance.p;
     let p = if p < 0.001 { "p < 0.001".to_owned() } else { format!("p = {p:.3}") };
     canvas.text((TEXT, base + 6), &p, Lettering::new(11, MIDDLE, Anchor::Left))?;
+    if let Some(watched) = row.watched {
+        let text = format!("watched for {} s", watched.as_millis() / 1_000);
+        canvas.text((TEXT, base + 22), &text, Lettering::new(11, MIDDLE, Anchor::Left))?;
+    }
 
     let all = || spans(&row.spans.simulated).chain(spans(&row.spans.measured));
     if let (Some(least), Some(most)) = (all().min(), all().max()) {

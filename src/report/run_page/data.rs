@@ -11,8 +11,8 @@ use serde_json::{Value, json};
 
 use crate::engine::time::{SimDuration, SimTime};
 use crate::report::decimal::moment;
-use crate::report::run_json;
-use crate::runner::record::{Record, TimelineLine, Weight};
+use crate::report::{run_json, run_text};
+use crate::runner::record::{Record, ServiceRecord, TimelineLine, Weight};
 use crate::runner::trace::{Heard, Message, Request, State, Trace};
 
 /// A page holds so many messages, some 3 MB; of a longer run those around the faults.
@@ -34,6 +34,7 @@ pub(super) fn data(record: &Record, trace: &Trace) -> Value {
     let kept_to = kept.last().filter(|_| !whole).map_or(record.ended_at, |last| last.sent);
     json!({
         "run": run_json::run(record),
+        "harm": BTreeMap::from_iter(record.services.iter().map(|one| (&one.name, harm(one)))),
         "story": told(&record.timeline),
         "led_to": told(&record.led_to),
         "lanes": trace.lanes.iter().map(|lane| json!({
@@ -59,6 +60,13 @@ pub(super) fn data(record: &Record, trace: &Trace) -> Value {
             json!([leg.from_lane, leg.lane, us(leg.from), us(leg.to), leg.label])
         }).collect::<Vec<_>>()).collect::<Vec<_>>(),
     })
+}
+
+/// What is worse than a service's RTO says, in the words of the text.
+fn harm(service: &ServiceRecord) -> Vec<String> {
+    let loss = service.measure.loss.filter(|loss| 0 < loss.lost_ops);
+    let rpo = loss.map(|loss| format!("RPO: {}", run_text::lost(&loss).1));
+    run_text::unbroken(service).into_iter().chain(rpo).collect()
 }
 
 /// Moment, who, what, weight of each line.

@@ -59,13 +59,11 @@ function measures() {
         make('td', main && phase.s > 0.02 * service.rto_s ? main.name : '', 'faint'),
       ]);
     });
-    const lost = service.lost_acked
-      ? `${service.lost_acked} acknowledged writes lost`
-      : service.rpo_censored
-        ? 'losses not known'
-        : service.rpo_s === null
-          ? null
-          : 'nothing lost';
+    const lost = service.rpo_censored
+      ? 'losses not known'
+      : service.rpo_s === null
+        ? null
+        : 'nothing lost';
     const long = service.noticed && !service.rto_censored && service.rto_s >= 120;
     const all = service.acked + service.failed + service.unknown;
     const said = [
@@ -80,7 +78,7 @@ function measures() {
         make('h2', `RTO of ${name}`),
         make('div', [rto, long ? make('span', minutes(service.rto_s), 'faint') : null], 'large'),
         make('div', said.filter(part => part).join(', '), 'faint'),
-        make('div', service.lost_acked ? lost : null, 'violated'),
+        ...data.harm[name].map(text => make('div', text, 'violated')),
         make('table', rows),
       ]),
     );

@@ -27,7 +27,7 @@ pub struct Wanted {
 }
 
 impl Trace {
-    /// That part. Lanes keep their places; spells and critical paths stay whole.
+    /// That part. Lanes keep their places; spells and the wanted critical paths stay whole.
     ///
     /// # Errors
     /// A name that nobody has, or an event that never was.
@@ -58,6 +58,9 @@ impl Trace {
             let here = request.invoked <= wanted.to && wanted.from <= request.ended;
             here && lanes.contains(&request.lane)
         });
+        for (service, legs) in part.paths.iter_mut().enumerate() {
+            legs.retain(|_| wanted.path_of.is_none_or(|wanted| wanted == service));
+        }
         Ok(part)
     }
 
