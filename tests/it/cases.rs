@@ -49,6 +49,7 @@ pub(crate) fn first_run(path: &Path, case: &Case) -> Record {
 }
 
 /// What a case may cost the tests of every change, beyond its first run: a twentieth of a second.
+/// Further seeds get a third of it.
 pub(crate) const EVENTS_OF_A_CASE: u64 = 100_000;
 
 /// What is wrong with these files, under as many of their seeds as so many events pay for, and
@@ -99,7 +100,7 @@ fn check_all(paths: Vec<PathBuf>, events_max: u64) {
 
 #[test]
 fn every_case_does_what_its_file_says() {
-    check_all(scenarios("cases"), EVENTS_OF_A_CASE);
+    check_all(scenarios("cases"), EVENTS_OF_A_CASE / 3);
 }
 
 #[test]

@@ -27,6 +27,7 @@ fn lost(record: &Record) -> f64 {
 /// A busy primary was heard just before it died. The detector looks once a second, so it is
 /// suspected after U(5, 6) s; 15 s later it is to go, and with the next look, a second on, it does.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_group_elects_a_primary_twentyone_and_a_half_seconds_after_the_last() {
     let case = Case::load("database/group-primary-killed", &["run.horizon=90s"]).expect("a case");
     let found: Vec<f64> = (0..40).map(|seed| taken_over(&case.run(seed))).collect();

@@ -127,11 +127,13 @@ fn what_was_measured_is_simulated() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn silent_namenodes_cost_what_they_cost() {
     agree(GROUPS[1]);
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn cuts_and_pauses_end_as_they_ended() {
     agree(GROUPS[2]);
 }
@@ -195,6 +197,7 @@ fn metastores_are_given_up_when_they_were() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn databases_come_back_and_lose_as_they_did() {
     agree(GROUPS[12]);
 }
@@ -207,6 +210,7 @@ fn pools_follow_an_address_when_they_did() {
 }
 
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn files_are_written_past_lost_datanodes_when_they_were() {
     agree(GROUPS[13]);
 }

@@ -132,6 +132,7 @@ fn no_full_disk_loses_anything_where_history_comes_first() {
 /// The release itself is not safe: the epoch is on disk before the history that it stands for, a
 /// follower may vote with a tree behind its log, and what waits for a log thread goes with it.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn some_crashes_in_an_election_lose_what_3_8_4_had_committed() {
     let [kill, power] = [Blow::Kill as Death, Blow::Power];
     crashes(Rules::V3_8_4, 20, 1, kill).must_be(1_675, &[(LOST, 3), (DIFFER, 7)]);

@@ -254,6 +254,7 @@ fn a_session_that_moves_to_the_leader_waits_behind_its_write_in_flight() {
 
 /// Reference 12.2: kill of the leader's process; 0.27-0.9 s to the next BROADCAST.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn a_killed_leader_is_replaced_in_a_third_of_a_second_or_two_thirds() {
     let mut took = Vec::new();
     for seed in 0..30 {
@@ -425,6 +426,7 @@ fn a_lost_quorum_is_back_a_second_after_the_restart() {
 
 /// Whatever befalls the hosts, once all is healed the ensemble serves again.
 #[test]
+#[ignore = "long: `.ci/long` runs it"]
 fn after_a_storm_of_faults_the_ensemble_serves_again() {
     for seed in 0..6_u64 {
         let mut stage = Stage::new(seed, 3, writers(2));
