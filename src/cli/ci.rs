@@ -18,11 +18,11 @@ use crate::report::told::{Told, annotations, junit, sarif, summary};
 /// also become annotations and a part of the job's summary.
 #[derive(Args, Default)]
 pub(super) struct CiArgs {
-    /// Write what was judged as JUnit XML
+    /// Write what was judged as JUnit XML; an older file is removed first
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     junit: Option<PathBuf>,
 
-    /// Write findings as SARIF, for code scanning
+    /// Write findings as SARIF, for code scanning; an older file is removed first
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     sarif: Option<PathBuf>,
 }
