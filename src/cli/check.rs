@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 
-use super::common::{OutputStyle, SetArgs, complain, print, quoted};
+use super::common::{OutputStyle, SetArgs, complain, print, program, quoted};
 use super::files::Disk;
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome, lines};
@@ -166,7 +166,7 @@ impl Subject {
     /// The line that repeats a run.
     fn reproduce(&self, sets: &[String]) -> String {
         let word = |word: &str| word.to_string();
-        let mut run = vec![word("hadr"), word("run"), self.path.clone()];
+        let mut run = vec![word(program()), word("run"), self.path.clone()];
         for set in self.sets.iter().chain(sets) {
             run.extend([word("--set"), set.clone()]);
         }
@@ -204,7 +204,7 @@ impl Subject {
 fn with_files(command: &str, files: &Files) -> Vec<String> {
     let profile = files.profile.iter().map(|profile| ("--profile", profile.as_str()));
     let flags = files.flags().into_iter().chain(profile).flat_map(|(flag, path)| [flag, path]);
-    Vec::from_iter(["hadr", command].into_iter().chain(flags).map(str::to_string))
+    Vec::from_iter([program(), command].into_iter().chain(flags).map(str::to_string))
 }
 
 /// Files that cannot be imported are marked at their line too: most start no daemon.

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use clap::{Args, ValueEnum};
 
@@ -207,9 +207,17 @@ pub(super) fn read_half(
     if sets.is_empty() { Ok(as_written) } else { read(path, &SetArgs { sets }, words) }
 }
 
+/// The file name of a user's build: only that one knows their systems.
+pub(super) static OWN_BUILD: OnceLock<String> = OnceLock::new();
+
+/// The first word of commands that are printed.
+pub(super) fn program() -> &'static str {
+    OWN_BUILD.get().map_or("hadr", String::as_str)
+}
+
 /// The command that judges a finding, or a folder of them.
 pub(super) fn replay_of(path: &Path) -> String {
-    quoted(&["hadr".into(), "replay".into(), path.display().to_string()])
+    quoted(&[program().into(), "replay".into(), path.display().to_string()])
 }
 
 /// Reads a file of assumptions, or else those that come with hadr.

@@ -15,8 +15,8 @@ use super::builtin;
 use super::campaign::{Manner, RUNS_MAX, replicate, serves_when_calm};
 use super::ci::CiArgs;
 use super::common::{
-    Format, OutputArgs, SetArgs, complain, has_faults, quoted, read, read_assumed, read_half,
-    read_scenario, tell_of_keys, write_files,
+    Format, OutputArgs, SetArgs, complain, has_faults, program, quoted, read, read_assumed,
+    read_half, read_scenario, tell_of_keys, write_files,
 };
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs, input};
@@ -194,7 +194,7 @@ pub(super) struct Design {
 impl Design {
     /// What repeats a run of it, but for the seed.
     fn command(&self, under: Option<&str>) -> String {
-        let mut words = vec!["hadr", "run", &self.file];
+        let mut words = vec![program(), "run", &self.file];
         words.extend(under.iter().flat_map(|file| ["--under", file]));
         words.extend(self.set.sets.iter().flat_map(|set| ["--set", set]));
         quoted(&words.into_iter().map(str::to_string).collect::<Vec<_>>())
@@ -203,7 +203,7 @@ impl Design {
 
 impl CompareArgs {
     pub(super) fn reproduce(&self) -> String {
-        let mut words = vec!["hadr".to_string(), "compare".to_string()];
+        let mut words = vec![program().to_string(), "compare".to_string()];
         words.extend(self.files.iter().cloned());
         if let Some(baseline) = &self.baseline {
             words.extend(["--baseline".to_string(), baseline.clone()]);

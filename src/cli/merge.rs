@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser};
 
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, unquoted};
+use super::common::{Format, OutputArgs, program, quoted, unquoted};
 use super::compare::FolderArgs;
 use super::files::Disk;
 use super::{Cli, Command, Failure, Outcome, dispatch};
@@ -82,7 +82,11 @@ fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
 
 pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
     let file = args.shards[0].to_string_lossy();
-    let shards = args.ci.or_tell(gather(&args.shards), &file, "hadr merge".to_string())?;
+    let shards = args.ci.or_tell(
+        gather(&args.shards),
+        &file,
+        quoted(&[program().into(), "merge".into()]),
+    )?;
     let (first, Shard { asked, .. }) = &shards[0];
     let unknown =
         Failure::BadInput(format!("{first}: line 1: it is of no campaign of this version"));

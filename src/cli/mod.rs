@@ -34,6 +34,7 @@ mod which;
 mod years;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::Path;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
@@ -120,8 +121,13 @@ type Outcome = Result<(), Failure>;
 pub fn run(registry: Registry) -> ExitCode {
     let cli = Cli::parse();
     let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
-    let line = common::quoted(&words.collect::<Vec<_>>());
-    let whose = match crate::systems::ALL.len() < registry.systems().len() {
+    let words = Vec::from_iter(words);
+    let line = common::quoted(&words);
+    let is_own_build = crate::systems::ALL.len() < registry.systems().len();
+    if is_own_build && let Some(name) = words.first().and_then(|path| Path::new(path).file_name()) {
+        common::OWN_BUILD.get_or_init(|| name.to_string_lossy().into_owned());
+    }
+    let whose = match is_own_build {
         true => "of a system that was added to hadr, or of hadr: see where it panicked",
         false => "of hadr, not of the scenario; please report it",
     };

@@ -12,7 +12,8 @@ use clap::Args;
 
 use super::campaign::{Manner, RUNS_MAX, replicate, was_stopped};
 use super::common::{
-    OutputStyle, SetArgs, complain, is_of_disaster, quoted, read, tell_of_keys, write_files,
+    OutputStyle, SetArgs, complain, is_of_disaster, program, quoted, read, tell_of_keys,
+    write_files,
 };
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs, input};
@@ -81,7 +82,7 @@ pub(super) struct SweepArgs {
 
 impl SweepArgs {
     fn reproduce(&self) -> String {
-        let mut words = vec!["hadr".to_string(), "sweep".to_string()];
+        let mut words = vec![program().to_string(), "sweep".to_string()];
         words.extend(self.files.iter().cloned());
         for axis in &self.over {
             words.push("--over".to_string());

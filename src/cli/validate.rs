@@ -11,7 +11,9 @@ use std::sync::Arc;
 use clap::Args;
 
 use super::campaign::{Manner, RUNS_MAX, replicate};
-use super::common::{Format, OutputArgs, SetArgs, make_folder, quoted, read_scenario, write_files};
+use super::common::{
+    Format, OutputArgs, SetArgs, make_folder, program, quoted, read_scenario, write_files,
+};
 use super::files::Disk;
 use super::{Failure, Outcome};
 use crate::campaign::compare::{Cell, Plan};
@@ -91,7 +93,7 @@ Exit status:
 
 impl ValidateArgs {
     fn reproduce(&self) -> String {
-        let mut words = vec!["hadr".to_string(), "validate".to_string()];
+        let mut words = vec![program().to_string(), "validate".to_string()];
         words.extend(self.measurements.iter().cloned());
         words.extend(["--scenario".to_string(), self.scenario.clone()]);
         words.extend(["--runs".to_string(), self.runs.to_string()]);

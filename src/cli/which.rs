@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use clap::Args;
 
-use super::common::{SetArgs, quoted, read_half, read_scenario};
+use super::common::{SetArgs, program, quoted, read_half, read_scenario};
 use super::{Failure, Outcome};
 use crate::runner::objectives::Asked;
 use crate::runner::{Lineage, Session, Watch, Watched, check_commands};
@@ -76,7 +76,7 @@ impl WhichRun {
 
     /// The line that repeats this run.
     fn reproduce(&self, seed: u64) -> String {
-        let mut words = vec!["hadr".to_string(), "run".to_string(), self.scenario.clone()];
+        let mut words = vec![program().to_string(), "run".to_string(), self.scenario.clone()];
         if let Some(under) = &self.under {
             words.extend(["--under".to_string(), under.clone()]);
         }

@@ -12,7 +12,8 @@ use clap::{Args, value_parser};
 
 use super::campaign::{progress_bar, serves_when_calm, stopped_by_user};
 use super::common::{
-    Format, OutputArgs, SetArgs, complain, quoted, read_assumed, read_scenario, write_files,
+    Format, OutputArgs, SetArgs, complain, program, quoted, read_assumed, read_scenario,
+    write_files,
 };
 use super::kept::Kept;
 use super::parts::{Campaign, PartArgs};
@@ -72,7 +73,7 @@ pub(super) struct YearsArgs {
 
 impl YearsArgs {
     fn command(&self, name: &str, flags: &[(&str, String)]) -> String {
-        let mut words = ["hadr", name, &self.design].map(str::to_string).to_vec();
+        let mut words = [program(), name, &self.design].map(str::to_string).to_vec();
         let sets = self.set.sets.iter().map(|set| ("--set", set.clone()));
         words
             .extend(sets.chain(flags.to_vec()).flat_map(|(flag, value)| [flag.to_string(), value]));

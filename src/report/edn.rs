@@ -19,8 +19,8 @@ pub fn history(record: &Record, trace: &Trace) -> String {
             request.ended,
             op,
             match request.heard {
-                Heard::InTime | Heard::Late => "ok",
-                Heard::Failed => "fail",
+                Heard::InTime | Heard::Late if !request.is_refused => "ok",
+                Heard::InTime | Heard::Late | Heard::Failed => "fail",
                 Heard::Nothing => "info",
             },
         ));
@@ -45,6 +45,14 @@ pub fn history(record: &Record, trace: &Trace) -> String {
 mod tests {
     use super::*;
     use crate::runner::sample;
+
+    #[test]
+    fn what_was_refused_has_not_happened() {
+        let (record, mut trace) = (sample::record(), sample::trace());
+        assert!(history(&record, &trace).contains(":type :ok"));
+        trace.requests.iter_mut().for_each(|request| request.is_refused = true);
+        assert!(!history(&record, &trace).contains(":type :ok"));
+    }
 
     #[test]
     fn each_request_is_invoked_and_ends_once_in_order_of_time() {

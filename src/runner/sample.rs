@@ -232,6 +232,7 @@ pub(crate) fn trace() -> Trace {
         invoked: at(from),
         ended: at(to),
         heard,
+        is_refused: false,
     };
     let leg = |from_lane, lane, from, to, event, label: &str| Leg {
         from_lane,

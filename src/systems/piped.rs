@@ -154,6 +154,12 @@ impl Program {
 
 impl Drop for Program {
     fn drop(&mut self) {
+        // What it has started goes too: behind `sh -c` or `go run` that is the controller itself.
+        #[cfg(unix)]
+        {
+            let group = nix::unistd::Pid::from_raw(self.child.id().cast_signed());
+            let _ended_already = nix::sys::signal::killpg(group, nix::sys::signal::SIGKILL);
+        }
         let _ended_already = self.child.kill();
         let _status = self.child.wait();
     }

@@ -1,6 +1,7 @@
 //! A program over the pipe is the user's input: its mistakes are neither a pass nor a bug of ours.
 
-use std::sync::Arc;
+use std::process::{Command, Stdio};
+use std::sync::{Arc, OnceLock};
 
 use hadr::engine::{Process, SimDuration, SimTime};
 use hadr::fuzz::{Finding, Fuzz};
@@ -47,6 +48,8 @@ macro_rules! saying {
     };
 }
 
+static FIFO: OnceLock<String> = OnceLock::new();
+
 const PROGRAMS: &[RoleSpec] = &[
     RoleSpec { name: "ends", build: |_, _| Ok(shell("false")), ..MINE.roles[0][0] },
     saying!("sleeps", r#"{"arm":{"timer":"t","ms":9223372036854775807}}"#),
@@ -55,6 +58,16 @@ const PROGRAMS: &[RoleSpec] = &[
     saying!("names-its-pid", r#"{"arm":{"timer":"'$$'","ms":1000}}"#),
     saying!("ticks", r#"{"arm":{"timer":"t","ms":1000}}"#),
     saying!("idles", ""),
+    RoleSpec {
+        name: "begets",
+        // A child that outlives it says so to the pipe; without writers that has its end.
+        build: |_, _| {
+            let fifo = FIFO.get().expect("its test has made one");
+            let child = format!("exec 3>'{fifo}'; (sleep 60; echo alive >&3) &");
+            Ok(shell(&format!("{child} while read a; do echo []; done")))
+        },
+        ..MINE.roles[0][0]
+    },
     saying!(
         "boasts",
         r#"{"acknowledged":{"resource":"lease","term":1,"position":0,"content":'$$'}}"#
@@ -105,6 +118,16 @@ fn a_program_that_spins_or_answers_a_fork_otherwise_is_given_up() {
     assert_eq!(forked("ticks"), Ok(()));
     assert!(forked("spins").is_err_and(|why| why.contains("timers of 0 ms in a row")));
     assert!(forked("names-its-pid").is_err_and(|why| why.contains("not deterministic")));
+}
+
+#[test]
+fn what_a_program_has_started_ends_with_it() {
+    let folder = crate::cli::Folder::new();
+    let fifo = FIFO.get_or_init(|| folder.path("fifo").display().to_string());
+    assert!(Command::new("mkfifo").arg(fifo).status().is_ok_and(|made| made.success()));
+    let reader = Command::new("cat").arg(fifo).stdout(Stdio::piped()).spawn().expect("it starts");
+    open("begets").advance(SimTime::START + SimDuration::from_secs(10));
+    assert_eq!(reader.wait_with_output().expect("it ends").stdout, b"");
 }
 
 #[test]

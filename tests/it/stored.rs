@@ -4,6 +4,9 @@
 //! Never here: commands that read a design alone (`gates`).
 //! Modelled on: DESIGN 6.
 
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
+
 use hadr::campaign::fuzz::Search;
 use hadr::campaign::pool::Pool;
 use hadr::faults::Group;
@@ -203,6 +206,21 @@ fn a_search_that_keeps_going_keeps_32_ways_to_break_a_property() {
     assert!(told.contains("as they were drawn, 32 kept"), "{told}");
     let (text, _, status) = outcome(&["replay", &format!("{out}/unshrunk")]);
     assert_eq!((status, text.matches(" breaks; same run").count()), (1, 32), "{text}");
+}
+
+#[test]
+fn a_job_that_is_killed_while_it_shrinks_leaves_a_finding_and_the_next_one_replaces_that() {
+    let folder = Folder::new();
+    let out = folder.path("out").display().to_string();
+    let search = ["fuzz", LOSES_A_WRITE, "--runs=16", "--jobs=1", "--out", &out];
+    let job = Command::new(env!("CARGO_BIN_EXE_hadr")).args(search).stderr(Stdio::piped()).spawn();
+    let mut job = job.expect("it starts");
+    let mut said = BufReader::new(job.stderr.take().expect("it is piped")).lines();
+    assert!(said.any(|line| line.is_ok_and(|line| line.ends_with("making its plan small"))));
+    job.kill().and_then(|()| job.wait()).expect("it is ours");
+    let findings = || outcome(&["replay", &out]).0.matches(" breaks; same run").count();
+    assert!(0 < findings());
+    assert_eq!(outcome(&search).0.matches(" faults, after ").count(), findings());
 }
 
 /// More snapshots mend nothing, but take the faults of some plans off their moments.

@@ -20,7 +20,7 @@ use self::design::{Design, LEG_RUNS, Manner};
 use self::store::{GIVEN_UP, Stored, UNSHRUNK};
 use super::campaign::stopped_by_user;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, complain, quoted, replay_of};
+use super::common::{Format, OutputArgs, SetArgs, complain, program, quoted, replay_of};
 use super::deadline::Deadline;
 use super::parts::{Campaign, PartArgs};
 use super::{Failure, Outcome, lines};
@@ -166,7 +166,7 @@ fn rare_kinds() -> impl TypedValueParser<Value = Rare> {
 
 impl FuzzArgs {
     fn reproduce(&self) -> String {
-        let mut words = vec!["hadr".to_string(), "fuzz".to_string(), self.scenario.clone()];
+        let mut words = vec![program().to_string(), "fuzz".to_string(), self.scenario.clone()];
         let mut add = |flag: &str, value: &str| {
             words.push(flag.to_string());
             words.extend((!value.is_empty()).then(|| value.to_string()));
@@ -224,8 +224,9 @@ impl FuzzArgs {
             let leg = design.leg(nth, self.manner(), pool)?;
             let (counts, known) = (Leg::of(&leg), searched.found.len());
             searched.add(&counts, leg.found.clone());
-            for found in &searched.found[known..] {
-                let Stored { path, claim, .. } = self.store(&design, found, &leg)?;
+            let news = &searched.found[known..];
+            let stored = self.store(&design, news, &leg)?;
+            for (found, Stored { path, claim, .. }) in news.iter().zip(stored) {
                 complain(&format!("{}: {claim}\n  {}", found.violation.property, replay_of(&path)));
             }
             self.keep_as_drawn(&design, &leg)?;
@@ -237,18 +238,26 @@ impl FuzzArgs {
         Ok(legs)
     }
 
-    /// What was found is stored whoever stopped the search.
-    fn store(&self, design: &Design, found: &Found, of: &Searched) -> Result<Stored, Failure> {
-        let (property, claim) = (found.violation.property, &found.violation.claim);
-        if !self.output.style.quiet {
-            // Of a large design that takes minutes.
-            complain(&format!("run {} breaks {property}; making its plan small", found.run));
-        }
-        let stored = design.store(found, &Pool::of(self.jobs));
-        stored.inspect_err(|_| {
-            complain(&format!("found, and no small plan kept: {property}: {claim}"));
-            design.rescue(&of.breaking, self.jobs);
-        })
+    /// What was found is stored whoever stopped the search: all as it was drawn, and then one
+    /// small plan after the other in its place.
+    fn store(&self, design: &Design, all: &[Found], of: &Searched) -> Result<Vec<Stored>, Failure> {
+        let drafts = Vec::from_iter(all.iter().map(|found| design.store_draft(found)));
+        let replace = |(found, draft): (&Found, Option<PathBuf>)| {
+            let (property, claim) = (found.violation.property, &found.violation.claim);
+            if !self.output.style.quiet {
+                // Of a large design that takes minutes.
+                complain(&format!("run {} breaks {property}; making its plan small", found.run));
+            }
+            let stored = design.store(found, &Pool::of(self.jobs)).inspect_err(|_| {
+                complain(&format!("found, and no small plan kept: {property}: {claim}"));
+                design.rescue(&of.breaking, self.jobs);
+            })?;
+            if let Some(draft) = draft.filter(|draft| *draft != stored.path) {
+                let _stays_if_it_must = std::fs::remove_file(draft);
+            }
+            Ok(stored)
+        };
+        all.iter().zip(drafts).map(replace).collect()
     }
 
     fn keep_as_drawn(&self, design: &Design, searched: &Searched) -> Outcome {
@@ -320,8 +329,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     }
     let searched = args.ci.or_tell(args.search(&design, &pool), &args.scenario, args.reproduce());
     let Some(searched) = searched? else { return Ok(()) };
-    let stored = searched.found.iter().map(|found| args.store(&design, found, &searched));
-    let stored = stored.collect::<Result<Vec<_>, _>>();
+    let stored = args.store(&design, &searched.found, &searched);
     let stored = args.ci.or_tell(stored, &args.scenario, args.reproduce())?;
     let has_all_runs = args.manner().runs <= searched.runs;
     let was_to_stop = args.sweep.is_none() && (deadline.is_over() || has_all_runs);
@@ -422,7 +430,8 @@ pub(super) fn at_other_moments(
         return Ok(Moved::Held { held, unseen });
     };
     let faults = format!("fault={}", written::list(&design.whole(plan)?, &design.words));
-    let mut words = ["hadr", "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
+    let mut words =
+        [program(), "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
     for set in design.set.sets.into_iter().chain([faults]) {
         words.extend(["--set".to_string(), set]);
     }

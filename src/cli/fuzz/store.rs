@@ -240,6 +240,14 @@ impl Design {
         Ok(Verified { path, claim, record })
     }
 
+    /// Writes a finding as it was drawn, for a job that is killed while it shrinks. Not under a
+    /// plant (see `beside`); why it cannot be written is told of the small one.
+    pub(super) fn store_draft(&self, found: &Found) -> Option<PathBuf> {
+        let (mut case, found_by) = (as_drawn(&found.plan), format!("run {}", found.run));
+        let write = || self.write_verified(&mut case, found, (&found_by, None), Watch::default());
+        Some(self.plants.is_empty().then(write)?.ok()?.path)
+    }
+
     /// Shrinks a finding and writes it.
     pub(super) fn store(&self, found: &Found, pool: &Pool<'_>) -> Result<Stored, Failure> {
         let mut shrunk = self.shrink(found, pool)?;

@@ -137,13 +137,15 @@ impl Session {
                     open.insert((service, op), requests.len());
                     let (lane, heard) = (entry.by.index(), Heard::Nothing);
                     let (invoked, ended) = (entry.at, self.now());
-                    requests.push(Request { lane, service: of, invoked, ended, heard });
+                    let is_refused = false;
+                    requests.push(Request { lane, service: of, invoked, ended, heard, is_refused });
                 }
                 Some(Fact::Ended { service, op, outcome }) => {
                     let Some(request) = open.remove(&(service, op)) else { continue };
                     let request = &mut requests[request];
                     let noticeable = record.services[request.service].measure.noticeable;
                     request.ended = entry.at;
+                    request.is_refused = outcome == Outcome::Refused;
                     request.heard = match outcome {
                         Outcome::Served | Outcome::Refused
                             if noticeable < entry.at.since(request.invoked) =>

@@ -89,6 +89,8 @@ pub struct Request {
     pub ended: SimTime,
     /// What its client heard.
     pub heard: Heard,
+    /// The answer was that it cannot be done as things stand: the service is well.
+    pub is_refused: bool,
 }
 
 /// How a request went.

@@ -19,6 +19,7 @@ const HOMES: &[(&str, &[&str])] = &[
     ("libm", &["engine::floats"]),
     ("mimalloc", &["main"]),
     ("minijinja", &["report::html"]),
+    ("nix", &["systems::piped"]),
     ("plotters", &["report::plots"]),
     ("quick_xml", &["scenario::import::xml", "report::told"]), // it reads, and escapes
     ("saphyr_parser", &["scenario::import::yaml"]),
