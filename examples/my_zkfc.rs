@@ -268,6 +268,7 @@ pub(crate) const MINE: System = System {
         meaning: "a lock whose creation was not answered is taken for somebody else's",
     }]],
     parts: &[],
+    same_files: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

@@ -136,6 +136,7 @@ pub(crate) const MINE: System = System {
         meaning: "the keeper stores under any token, also under one older than the newest",
     }]],
     parts: &[],
+    same_files: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

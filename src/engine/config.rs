@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::sync::{Arc, OnceLock};
 
 use super::time::SimDuration;
 
@@ -442,12 +443,20 @@ pub struct Config {
     written: BTreeMap<String, String>,
     nameservice: Option<String>,
     namenode: Option<String>,
+    /// Names of lines, and what is set when one of them is read.
+    watched: Option<Arc<(Vec<String>, OnceLock<()>)>>,
 }
 
 impl Config {
     /// Stock values only.
     pub fn stock(profile: Profile) -> Config {
-        Config { profile, written: BTreeMap::new(), nameservice: None, namenode: None }
+        Config {
+            profile,
+            written: BTreeMap::new(),
+            nameservice: None,
+            namenode: None,
+            watched: None,
+        }
     }
 
     /// The profile whose stock values apply.
@@ -472,7 +481,22 @@ impl Config {
 
     /// What the operator wrote under `name` itself, suffixes included.
     pub fn written(&self, name: &str) -> Option<&str> {
-        self.written.get(name).map(String::as_str)
+        self.line(name).map(|(_, text)| text)
+    }
+
+    fn line(&self, name: &str) -> Option<(&str, &str)> {
+        let (name, text) = self.written.get_key_value(name)?;
+        if let Some((_, read)) = self.watched.as_deref().filter(|(lines, _)| lines.contains(name)) {
+            read.get_or_init(|| ());
+        }
+        Some((name, text))
+    }
+
+    /// Whether any of these lines counts for whoever is given this configuration.
+    pub fn is_read(self, lines: Vec<String>, reader: impl FnOnce(Config)) -> bool {
+        let watched = Arc::new((lines, OnceLock::new()));
+        reader(Config { watched: Some(watched.clone()), ..self });
+        watched.1.get().is_some()
     }
 
     /// What the operator wrote, the longest suffix first, else the stock value of the profile.
@@ -502,8 +526,7 @@ impl Config {
         [both, one, Some(name.to_string())]
             .into_iter()
             .flatten()
-            .find_map(|candidate| self.written.get_key_value(&candidate))
-            .map(|(name, text)| (name.as_str(), text.as_str()))
+            .find_map(|candidate| self.line(&candidate))
     }
 }
 

@@ -35,6 +35,18 @@ impl World {
         self.core.processes[process.index()].host
     }
 
+    /// Whether the host of a process has power, and has booted.
+    pub fn can_start(&self, process: ProcessId) -> bool {
+        self.core.net.hosts[self.host_of(process).index()].up
+    }
+
+    /// The first living process that is at work on an operator's command.
+    pub fn on_errand(&self) -> Option<ProcessId> {
+        let all = (0..).map(ProcessId).zip(&self.processes);
+        let busy = all.filter(|(_, one)| one.as_ref().is_some_and(|one| one.is_on_errand()));
+        busy.map(|(process, _)| process).find(|process| self.is_alive(*process))
+    }
+
     /// A host's name.
     pub fn host_name(&self, host: HostId) -> &str {
         &self.core.hosts[host.index()].name

@@ -22,6 +22,11 @@ pub trait Process: CloneBox + Send {
         SimDuration::ZERO
     }
 
+    /// Whether it is at work on an operator's command: a run waits for the end of that.
+    fn is_on_errand(&self) -> bool {
+        false
+    }
+
     /// The name of a timer, lock or disk operation, for phases and timelines. A timer or disk
     /// operation whose name ends in the word "start" is part of the phase `start-up`.
     fn tag_name(&self, _tag: Tag) -> &'static str {

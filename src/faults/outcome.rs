@@ -45,6 +45,8 @@ pub enum Unstruck {
     NoMessage,
     /// It restores a copy that had not been taken yet.
     NoCopy,
+    /// It restores from nobody else, or from files of another kind of daemon.
+    NoSource,
     /// Too few answered to its target to be parted like that.
     TooFew,
     /// Nobody is on the other side of it.
@@ -71,6 +73,7 @@ impl Unstruck {
             Unstruck::NoTarget => "nobody answered to its target in time",
             Unstruck::NoMessage => "the message that it lay in wait for never passed",
             Unstruck::NoCopy => "the copy that it restores had not been taken yet",
+            Unstruck::NoSource => "`from` names nobody else whose files its target can start from",
             Unstruck::TooFew => "too few answered to its target to be parted like that",
             Unstruck::NoOther => "no other host is on the far side of it",
             Unstruck::NoFiles => "its target keeps no such files",

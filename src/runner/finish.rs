@@ -47,6 +47,7 @@ impl Session {
         let mut cut = self.cut_paths(&before);
         let holders = self.holders(crate::history::Role::Active);
         let active_at_end = holders.into_iter().map(str::to_string).collect();
+        let errand = self.injuries.open_errand(&self.world);
         let before_audit = (self.watch.trace && !self.watch.audit).then(|| self.clone());
         if !self.scenario.loads.is_empty() && self.world.limit_hit().is_none() {
             self.audit();
@@ -54,6 +55,7 @@ impl Session {
         self.inspect();
         let mut record = self.record(end, before);
         record.active_at_end = active_at_end;
+        record.gaps.extend(errand.map(|what| Gap::Unseen { what }));
         for service in &mut record.services {
             let (phases, gaps) = cut.remove(&service.name).unwrap_or_default();
             service.phases = phases;

@@ -181,7 +181,8 @@ impl<'a> Targets<'a> {
             }
             systems::Who::Busiest => {
                 let mut all = all.clone();
-                all.sort_by_key(|process| world.connections_to(*process));
+                // Connections to a host that has vanished stay open for long.
+                all.sort_by_key(|one| world.is_alive(*one).then(|| world.connections_to(*one)));
                 all
             }
             systems::Who::Minority => return self.draw(&all, |voters| (voters - 1) / 2, fault),

@@ -16,9 +16,14 @@ use crate::history::{NoteName, Role};
 /// Whether a group may be several, of whom no `pick` chooses one.
 pub(super) fn is_struck_whole(group: &Group, words: &Vocabulary) -> bool {
     if let Group::Beside { role, whom } = group {
-        return words.selector(role).is_none() && is_struck_whole(whom, words);
+        return words
+            .selector(role)
+            .map_or_else(|| is_struck_whole(whom, words), |one| one.is_drawn);
     }
-    !matches!(group, Group::Selector(_) | Group::Process(_) | Group::Actor)
+    if let Group::Selector(name) = group {
+        return words.selector(name).is_some_and(|one| one.is_drawn);
+    }
+    !matches!(group, Group::Process(_) | Group::Actor)
 }
 
 /// Reads faults. Without a topology (a disaster) names of hosts, racks and sites are taken as they
@@ -65,8 +70,8 @@ impl PlanReader<'_> {
         if let Some(node) =
             fields.node("pick").filter(|_| is_struck_whole(&of, self.words) && pick != Pick::All)
         {
-            let claim = format!("`pick` is for selectors; all of {} would be struck", of.phrase());
-            return Err(Wrong::at(node.place, claim).hint("name a process, or a selector"));
+            let claim = format!("`pick` chooses nobody: all of {} would be struck", of.phrase());
+            return Err(Wrong::at(node.place, claim).hint("name a process, or a selector of one"));
         }
         let when = match (fields.node("at"), fields.node("on")) {
             (Some(_), None) => When::at(fields.span("at").unwrap_or_default()),

@@ -16,10 +16,15 @@ impl Scenario {
     ///
     /// # Errors
     /// It lacks a role, host or place that the disaster names: "not applicable", no mistake. Or it
-    /// has faults of its own, which would be dropped.
+    /// has faults of its own, which would be dropped; or the disaster would be over in the
+    /// warm-up.
     pub fn under(&self, disaster: &Disaster, words: &Vocabulary) -> Result<Scenario, String> {
         if !self.is_architecture() {
             return Err("it has faults of its own; run it alone, or take them out".to_string());
+        }
+        if !disaster.faults.is_empty() && disaster.faults.iter().all(Fault::brings_up) {
+            let why = "a command at \"0s\" brings a design up, unmeasured; give it at \"1s\"";
+            return Err(why.to_string());
         }
         for mut group in disaster.faults.iter().flat_map(Fault::groups) {
             while let Group::Beside { whom, .. } = group {

@@ -78,6 +78,8 @@ pub struct SelectorWord {
     pub role: &'static str,
     /// It finds as many as a quorum can lose.
     pub is_minority: bool,
+    /// It draws several, and means them all.
+    pub is_drawn: bool,
     /// Whom a design is meant to do without: those, who leads, or the busiest of equals.
     pub is_expendable: bool,
     /// In a line.
@@ -164,6 +166,7 @@ impl Vocabulary {
                     name: selector.name,
                     role: selector.of,
                     is_minority: selector.who == Who::Minority,
+                    is_drawn: matches!(selector.who, Who::Minority | Who::Majority),
                     is_expendable: matches!(
                         selector.who,
                         Who::Minority | Who::Busiest | Who::Holds(Role::Active | Role::Leader)

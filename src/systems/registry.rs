@@ -52,6 +52,8 @@ pub struct System {
     pub plants: &'static [&'static [PlantSpec]],
     /// Files that can be lost while the others of a volume stay.
     pub parts: &'static [PartSpec],
+    /// Roles that can start from each other's files.
+    pub same_files: &'static [&'static str],
     /// Roles whose processes answer an [`super::Inspection`].
     pub inspected: &'static [&'static str],
     /// Processes that come with others (an sshd with each NameNode's host).
@@ -242,7 +244,7 @@ pub enum Who {
     HoldsNot(history::Role),
     /// Those that have stored entries of a log; the newest is the one that did so last.
     Stores,
-    /// All, ordered by how many connections others have open to them; the newest has most.
+    /// The dead, then the others by how many connections are open to them; the newest has most.
     Busiest,
     /// The largest number that a majority can lose, drawn; of each group.
     Minority,
@@ -265,6 +267,17 @@ pub struct CommandSpec {
     pub tried: (&'static str, &'static [&'static str]),
     /// Gives it. `false`: who should carry it out is not alive.
     pub give: fn(&mut World, &Population, &[String]) -> Result<bool, String>,
+}
+
+impl CommandSpec {
+    /// The check of a command that has none.
+    ///
+    /// # Errors
+    /// There are some.
+    pub fn no_arguments(arguments: &[String]) -> Result<(), String> {
+        let why = || "expected no arguments; `target` says whom it reaches".to_string();
+        arguments.is_empty().then_some(()).ok_or_else(why)
+    }
 }
 
 /// Files that lie in a place of their own, or that somebody deletes to make room.
@@ -447,6 +460,13 @@ impl Registry {
     fn rests_on(&self, one: &System, other: &str) -> bool {
         let below = self.systems.iter().filter(|below| one.rests_on.contains(&below.name));
         one.name == other || below.into_iter().any(|below| self.rests_on(below, other))
+    }
+
+    /// Whether a process of one role can start from the files of another.
+    pub fn starts_from(&self, role: &str, other: &str) -> bool {
+        let has_both =
+            |system: &System| [role, other].iter().all(|one| system.same_files.contains(one));
+        role == other || self.systems.iter().any(has_both)
     }
 
     /// Whether the processes of a role answer an [`super::Inspection`].

@@ -75,7 +75,7 @@ fn what_would_be_passed_over_is_refused() {
     let folder = Folder::new();
     let point = "for = '1s'\non = { mark = 'engine/disk-write', effects = 0";
     for (kind, how, why) in [
-        ("kill", "at = '1s'\nfor = '1s'\npick = 'first'", "`pick` is for selectors"),
+        ("kill", "at = '1s'\nfor = '1s'\npick = 'first'", "`pick` chooses nobody"),
         ("kill", &format!("{point} }}\nwithin = '1s'"), "no `within` with"),
         ("kill", &format!("{point}, over = 'others' }}"), "no `over` with"),
         ("cut", "at = '1s'\nfor = '1s'\nfrom = []", "from whom?"),

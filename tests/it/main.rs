@@ -30,6 +30,7 @@ mod look;
 mod mended;
 mod metastore;
 mod observers;
+mod operators;
 mod parts;
 mod phases;
 mod piped;

@@ -86,6 +86,21 @@ impl Kind {
     }
 }
 
+/// Whose files are restored: the first that all can start from, and that is another's to some.
+fn source_among(
+    offered: &[ProcessId],
+    restored: &[ProcessId],
+    targets: &Targets<'_>,
+) -> Result<ProcessId, Unstruck> {
+    let role =
+        |process: &ProcessId| targets.population.of_process(*process).map_or("", |one| &*one.role);
+    let fits = |source: &ProcessId| {
+        let can_start = |one| targets.registry.starts_from(role(one), role(source));
+        restored != [*source] && restored.iter().all(can_start)
+    };
+    offered.iter().copied().find(fits).ok_or(Unstruck::NoSource)
+}
+
 impl Injuries {
     /// Does it, or says why that could not be.
     pub(super) fn apply(
@@ -185,6 +200,7 @@ impl Injuries {
                     let hearers = targets.population.all().iter().filter(hears).cloned();
                     (spec.give)(world, &Population::new(hearers.collect()), &arguments)
                 });
+                self.await_errands(world);
                 return match given {
                     Some(Ok(true)) => Ok(()),
                     Some(Ok(false)) => Err(Unstruck::NoServant),
@@ -197,8 +213,9 @@ impl Injuries {
             Kind::Restore(backup) => {
                 let other = match backup {
                     Backup::Of(group) => {
-                        let source = targets.processes_of(&group, world).first().copied();
-                        Some(world.image_of_disk(source.ok_or(Unstruck::NoTarget)?))
+                        let source =
+                            source_among(&targets.processes_of(&group, world), processes, targets)?;
+                        Some(world.image_of_disk(source))
                     }
                     Backup::Taken(_) => None,
                 };

@@ -82,7 +82,7 @@ impl Injuries {
             } else {
                 world.start(process);
                 self.put(now + pause, Action::Turn(index, nth + 1));
-                "is started again"
+                if world.can_start(process) { "is started again" } else { "waits for its host" }
             };
             happened.lines.push((now, (name, word.to_string())));
         }

@@ -6,6 +6,7 @@
 
 mod blows;
 mod courses;
+mod errands;
 mod pace;
 mod triggers;
 mod typos;
@@ -57,6 +58,12 @@ enum Action {
     Heal(usize),
     /// The n-th turn in the course of a fault that comes and goes.
     Turn(usize, u32),
+    /// Whether an operator's tool is still at work.
+    LookAtErrands {
+        were_open: bool,
+    },
+    /// What it has done has had time to show.
+    EndCalm,
 }
 
 #[derive(Clone, Debug)]
@@ -93,6 +100,8 @@ pub(super) struct Injuries {
     /// The jitter that was drawn.
     put_off: SimDuration,
     explained: bool,
+    /// None: nobody waits for commands to end. A search does not, so neither does its finding.
+    calm_after_errands: Option<SimDuration>,
     /// Whether more may be added: then nothing is over yet.
     open: bool,
 }
@@ -129,6 +138,7 @@ impl Injuries {
             zero,
             put_off,
             explained: true,
+            calm_after_errands: scenario.finding.is_none().then_some(scenario.run.stability),
             open: false,
         };
         injuries.add(&scenario.faults);
@@ -199,9 +209,9 @@ impl Injuries {
         self.open = open;
     }
 
-    /// Nobody will ask why anything took so long: no causes are kept.
+    /// One of very many runs, which nobody explains: no causes are kept, no errands awaited.
     pub(super) const fn leave_unexplained(&mut self) {
-        self.explained = false;
+        (self.explained, self.calm_after_errands) = (false, None);
     }
 
     fn explain(&self, world: &mut World) {
@@ -230,10 +240,13 @@ impl Injuries {
         !self.open && self.states.iter().all(|state| state.over)
     }
 
-    /// Whether one that has no end still has turns to take: calm between them says nothing.
+    /// Whether one that has no end still has turns to take, or a command is under way: calm
+    /// says nothing then.
     pub(super) fn unfolds(&self) -> bool {
         self.agenda.values().any(|action| {
-            let Action::Turn(index, nth) = action else { return false };
+            let Action::Turn(index, nth) = action else {
+                return matches!(action, Action::LookAtErrands { .. } | Action::EndCalm);
+            };
             let State { fault, until, .. } = &self.states[*index];
             let flaps = matches!(fault.kind, Kind::Flap { .. }) && *nth < 2 * FLAPS_WATCHED;
             until.is_none() && (flaps || matches!(fault.kind, Kind::Swizzle { .. }))
@@ -299,6 +312,8 @@ impl Injuries {
                     });
                     self.states[index].pictures = all.collect();
                 }
+                Action::LookAtErrands { were_open } => self.look_at_errands(were_open, world),
+                Action::EndCalm => {}
                 Action::Heal(index) => self.heal(index, (world, &targets), &mut happened),
                 Action::Turn(index, nth) => {
                     self.turn((index, nth), world, &targets, &mut happened);

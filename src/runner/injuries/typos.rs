@@ -14,7 +14,7 @@ use crate::engine::world::World;
 use crate::faults::{Kind, Unstruck};
 use crate::runner::assemble::blueprint;
 use crate::runner::targets::Targets;
-use crate::systems::{Build, Names, Placed, Registry};
+use crate::systems::{Build, Names, Placed, Population};
 
 /// What a builder is told beside who is there.
 #[derive(Debug)]
@@ -34,23 +34,20 @@ impl Process for Unfit {
     }
 }
 
-/// Whether a key, perhaps with a suffix, is one of those that a process may read.
-fn reads(placed: &Placed, key: &str, registry: &Registry) -> bool {
-    let family = registry.role(&placed.built_by).map(|role| role.family);
-    let sections = registry.sections().filter(|section| Some(section.family) == family);
-    let mut suffixes =
-        sections.flat_map(|one| one.keys).filter_map(|row| key.strip_prefix(row.name()));
-    suffixes.any(|suffix| suffix.is_empty() || suffix.starts_with('.'))
+/// The lines of a key that may count for a process: that of its nameservice or else the plain one,
+/// and those of single members. A controller goes by the names of NameNodes, not by its own.
+fn lines_of(key: &str, placed: &Placed, population: &Population) -> Vec<String> {
+    let Some(group) = &placed.group else { return vec![key.to_string()] };
+    let is_written = |name: &String| placed.config.written(name).is_some();
+    let of_all = Some(format!("{key}.{group}")).filter(is_written);
+    let of_members = population.all().iter().map(|one| format!("{key}.{group}.{}", one.name));
+    of_members.filter(is_written).chain([of_all.unwrap_or_else(|| key.to_string())]).collect()
 }
 
-/// The line is changed that counts for it, which may be one with the name of its nameservice.
-fn mistyped(mut placed: Placed, (key, value): (&str, &str)) -> Placed {
-    let own = placed
-        .group
-        .iter()
-        .flat_map(|group| [format!("{key}.{group}.{}", placed.name), format!("{key}.{group}")]);
-    let counts = own.into_iter().find(|name| placed.config.written(name).is_some());
-    placed.config = placed.config.with(counts.as_deref().unwrap_or(key), value);
+fn mistyped(mut placed: Placed, (key, value): (&str, &str), population: &Population) -> Placed {
+    for line in lines_of(key, &placed, population) {
+        placed.config = placed.config.with(&line, value);
+    }
     placed
 }
 
@@ -66,17 +63,25 @@ impl Injuries {
         processes: &[ProcessId],
         (world, targets): (&mut World, &Targets<'_>),
     ) -> Result<(), Unstruck> {
-        let all = targets.population.all().iter();
-        let struck = all.filter(|one| processes.contains(&one.process));
-        if line.is_some_and(|(key, _)| !struck.clone().any(|one| reads(one, key, targets.registry)))
-        {
-            return Err(Unstruck::NoKey);
-        }
+        let population = targets.population;
+        let struck = population.all().iter().filter(|one| processes.contains(&one.process));
+        let struck = Vec::from_iter(struck.map(|placed| {
+            let typos = self.typos_of(placed.process).chain(line);
+            typos.fold(placed.clone(), |placed, typo| mistyped(placed, typo, population))
+        }));
         let Kit { plants, sizes, names } = &*self.kit;
         let mut names = names.clone();
-        let mut build = Build::new(targets.population, self.seed, plants, sizes, &mut names);
+        let mut build = Build::new(population, self.seed, plants, sizes, &mut names);
+        let mut reads = |placed: &Placed, key| {
+            placed.config.clone().is_read(lines_of(key, placed, population), |config| {
+                let on_trial = Placed { config, ..placed.clone() };
+                drop(blueprint(&on_trial, &mut build, targets.registry));
+            })
+        };
+        if line.is_some_and(|(key, _)| !struck.iter().any(|placed| reads(placed, key))) {
+            return Err(Unstruck::NoKey);
+        }
         for placed in struck {
-            let placed = self.typos_of(placed.process).chain(line).fold(placed.clone(), mistyped);
             let built = blueprint(&placed, &mut build, targets.registry);
             world.kill(placed.process);
             world.install(placed.process, built.unwrap_or_else(|_| Box::new(Unfit)));

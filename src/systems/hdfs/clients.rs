@@ -166,14 +166,20 @@ pub const COMMANDS: [CommandSpec; 5] = [
         meaning: "a job's mistake: all files with data that clients have written are deleted",
         aimed: true,
         tried: (CLIENT, &[]),
-        give: |world, population, _| Ok(tell(world, population, ClientCommand::DeleteWritten)),
+        give: |world, population, arguments| {
+            CommandSpec::no_arguments(arguments)?;
+            Ok(tell(world, population, ClientCommand::DeleteWritten))
+        },
     },
     CommandSpec {
         name: "hdfs-dfs-rm-written",
         meaning: "somebody removes them by hand: they go to the trash, if there is one",
         aimed: true,
         tried: (CLIENT, &[]),
-        give: |world, population, _| Ok(tell(world, population, ClientCommand::RemoveWritten)),
+        give: |world, population, arguments| {
+            CommandSpec::no_arguments(arguments)?;
+            Ok(tell(world, population, ClientCommand::RemoveWritten))
+        },
     },
     CommandSpec {
         name: "hdfs-restore-written",
@@ -181,7 +187,10 @@ pub const COMMANDS: [CommandSpec; 5] = [
                   snapshot that has it",
         aimed: true,
         tried: (CLIENT, &[]),
-        give: |world, population, _| Ok(tell(world, population, ClientCommand::Restore)),
+        give: |world, population, arguments| {
+            CommandSpec::no_arguments(arguments)?;
+            Ok(tell(world, population, ClientCommand::Restore))
+        },
     },
     CommandSpec {
         name: "distcp-run",
@@ -189,7 +198,8 @@ pub const COMMANDS: [CommandSpec; 5] = [
                   what its target lacks",
         aimed: true,
         tried: (DISTCP, &[]),
-        give: |world, population, _| {
+        give: |world, population, arguments| {
+            CommandSpec::no_arguments(arguments)?;
             // Where nobody has a copy nothing can be done, and that is done.
             let (mut given, mut none) = (false, true);
             for job in population.of_role(DISTCP) {

@@ -355,6 +355,13 @@ fn failover(
         }
         _ => return Err("expected two NameNodes or none".to_string()),
     };
+    let is_automatic = |tool: &Placed| {
+        let config = tool.config.clone().scoped(tool.group.as_deref(), None);
+        config.get(keys::DFS_HA_AUTOMATIC_FAILOVER_ENABLED)
+    };
+    if !line.flags.is_empty() && population.of_process(tool).is_some_and(is_automatic) {
+        return Err("with automatic failover haadmin refuses these options".to_string());
+    }
     let command = HaAdminCommand::Failover { between, force_fence, force_active };
     Ok(world.command::<HaAdminConsole>(tool, command))
 }

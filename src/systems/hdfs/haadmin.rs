@@ -442,6 +442,10 @@ impl Process for HaAdmin {
         }
     }
 
+    fn is_on_errand(&self) -> bool {
+        self.doing.is_some()
+    }
+
     fn tag_name(&self, tag: Tag) -> &'static str {
         let ipc = self.ha.tag_name(tag).or_else(|| self.zkfc.tag_name(tag));
         ipc.or_else(|| self.fencer.tag_name(tag)).unwrap_or("haadmin timer")

@@ -76,6 +76,7 @@ pub const SYSTEM: System = System {
         &clients::PLANTS,
     ],
     parts: &[],
+    same_files: &["namenode", "secondary-namenode", "fsimage-backup"],
     inspected: &namenode_roles::INSPECTED,
     companions: controllers::companions,
 };

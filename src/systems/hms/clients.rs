@@ -41,7 +41,8 @@ pub(super) const WATCH: CommandSpec = CommandSpec {
     meaning: "who makes tables looks for the oldest; if it is gone, that is an outage from now on",
     aimed: true,
     tried: (CLIENT, &[]),
-    give: |world, population, _| {
+    give: |world, population, arguments| {
+        CommandSpec::no_arguments(arguments)?;
         for client in population.of_role(CLIENT) {
             world.command::<HmsClientAdmin>(client.process, HmsClientCommand::Watch);
         }

@@ -55,7 +55,8 @@ pub(super) const BEGIN_ANEW: CommandSpec = CommandSpec {
     meaning: "Hive's replication forgets how far it was, and its next round copies every table",
     aimed: true,
     tried: (ROLE, &[]),
-    give: |world, population, _| {
+    give: |world, population, arguments| {
+        CommandSpec::no_arguments(arguments)?;
         let given = population.of_role(ROLE).map(|job| world.command::<Admin>(job.process, ()));
         Ok(given.fold(false, |one, other| one | other))
     },

@@ -126,6 +126,7 @@ pub const SYSTEM: System = System {
     commands: &[&[clients::WATCH, repl::BEGIN_ANEW]],
     plants: &[&PLANTS],
     parts: &[],
+    same_files: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

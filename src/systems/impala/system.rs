@@ -292,6 +292,7 @@ pub const SYSTEM: System = System {
     commands: &[&[INVALIDATE]],
     plants: &[&PLANTS],
     parts: &[],
+    same_files: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

@@ -92,6 +92,7 @@ pub const SYSTEM: System = System {
     commands: &[],
     plants: &[],
     parts: &[],
+    same_files: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

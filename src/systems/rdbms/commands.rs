@@ -5,6 +5,7 @@
 //! Modelled on: runbooks.
 
 use super::api::{DatabaseCommand, DatabaseConsole};
+use super::keys;
 use super::system::{BACKUP, DATABASE};
 use crate::engine::config::parse_span;
 use crate::engine::id::ProcessId;
@@ -30,6 +31,9 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
             let [name, successor] = arguments else {
                 return Err("expected a database server, and whom it copies then".to_string());
             };
+            if name == successor {
+                return Err(format!("{name} cannot copy itself"));
+            }
             let successor = find(population, successor)?;
             let command = DatabaseCommand::Demote(successor);
             Ok(world.command::<DatabaseConsole>(find(population, name)?, command))
@@ -41,6 +45,10 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
         aimed: false,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
+            let named = population.of_role(DATABASE).find(|one| arguments.contains(&one.name));
+            if let Some(alone) = named.filter(|one| one.config.get(keys::GROUP_NAME).is_empty()) {
+                return Err(format!("{} is in no replication group", alone.name));
+            }
             command(world, population, arguments, DatabaseCommand::ForceMembers)
         },
     },
@@ -49,7 +57,10 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
         meaning: "an application's mistake: a table loses all its rows, at the replicas too",
         aimed: true,
         tried: (DATABASE, &[]),
-        give: |world, population, _| Ok(command_all(world, population, DatabaseCommand::Damage)),
+        give: |world, population, arguments| {
+            CommandSpec::no_arguments(arguments)?;
+            Ok(command_all(world, population, DatabaseCommand::Damage))
+        },
     },
     CommandSpec {
         name: "database-restore",

@@ -358,6 +358,7 @@ pub const SYSTEM: System = System {
     commands: &[&COMMANDS],
     plants: &[&PLANTS],
     parts: &[],
+    same_files: &[],
     inspected: &[POSTGRESQL],
     companions,
 };

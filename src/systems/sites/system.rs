@@ -194,7 +194,8 @@ const RETURN: CommandSpec = CommandSpec {
     meaning: "copies to the first site what was written since it was left, and leads users back",
     aimed: true,
     tried: (ROLE, &[]),
-    give: |world, population, _| {
+    give: |world, population, arguments| {
+        CommandSpec::no_arguments(arguments)?;
         let all: Vec<_> = population.of_role(ROLE).map(|one| one.process).collect();
         let give = |one| world.command::<SitesAdmin>(one, ());
         Ok(all.into_iter().map(give).filter(|given| *given).count() > 0)
@@ -241,6 +242,7 @@ pub const SYSTEM: System = System {
     commands: &[&[RETURN]],
     plants: &[],
     parts: &[],
+    same_files: &[],
     inspected: &[],
     companions,
 };

@@ -74,6 +74,7 @@ pub const SYSTEM: System = System {
     commands: &[],
     plants: &[],
     parts: &[],
+    same_files: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

@@ -83,6 +83,7 @@ pub const SYSTEM: System = System {
     plants: &[&ZAB_PLANTS, &SESSION_PLANTS],
     // `dataDir`, where the log has a `dataLogDir`.
     parts: &[PartSpec { role: SERVER_ROLE, files: "snapshot" }],
+    same_files: &[],
     inspected: &[SERVER_ROLE],
     companions: |_| Vec::new(),
 };

@@ -60,6 +60,9 @@ fn give(world: &mut World, population: &Population, arguments: &[String]) -> Res
     if population.serving("journalnode", chosen.group.as_deref()).is_empty() {
         return Err("expected a nameservice with JournalNodes".to_string());
     }
+    if !world.can_start(chosen.process) {
+        return Ok(false);
+    }
     world.kill(chosen.process);
     world.write_file(chosen.process, ASKED, Asked);
     world.start(chosen.process);

@@ -1,0 +1,117 @@
+//! Operators: what somebody was to do, and has not done, does not pass for harmless.
+//!
+//! Here: commands, typos and restores, each beside its twin that works.
+//! Never here: what a command does to its system (`scenarios/cases`).
+//! Modelled on: DESIGN 3.6.
+
+use crate::cli::{Folder, outcome};
+
+const PAIR: &str = "stock-qjm";
+const DATABASES: &str = "database/mysql-async";
+const BY_HAND: &str =
+    "topology.roles.zkfc = 0\nconfig.hdfs.dfs.ha.automatic-failover.enabled = false";
+
+/// All that is printed of a shipped design under these faults, and the exit status.
+fn run(design: &str, more: &str, faults: &[&str]) -> (String, i32) {
+    let (folder, faults) = (Folder::new(), faults.join("}, {"));
+    let text = format!(
+        "include = 'builtin/architectures/{design}.toml'\nfault = [{{{faults}}}]\n{more}\n\
+         run = {{ jitter = '0s', horizon = '6m' }}"
+    );
+    let (text, complaint, status) = outcome(&["run", &folder.file("a.toml", &text)]);
+    (text + &complaint, status)
+}
+
+fn command(at: &str, line: &str) -> String {
+    let words = Vec::from_iter(line.split(' '));
+    format!("kind = 'admin', at = '{at}', command = '{}', arguments = {:?}", words[0], &words[1..])
+}
+
+const NN1_HANGS: &str = "kind = 'stop', target = 'nn1', at = '5s', until = 'never'";
+
+#[test]
+fn a_run_waits_for_a_slow_command_and_for_what_comes_of_it() {
+    let three = "topology.roles = { namenode = 3, zkfc = 3 }\n\
+                 config.hdfs.ha.failover-controller.cli-check.rpc-timeout.ms = 60000";
+    let (text, _) = run(PAIR, three, &[NN1_HANGS, &command("10s", "haadmin-failover")]);
+    assert!(text.contains("the command ") && text.contains("begin to fail or hang"), "{text}");
+}
+
+#[test]
+fn a_command_that_hangs_is_told_and_can_be_interrupted() {
+    let up = command("0s", "haadmin-transition-to-active nn1");
+    let demote = command("15s", "haadmin-transition-to-standby nn1");
+    let promote = command("60s", "haadmin-transition-to-active -forceactive nn2");
+    let interrupt = "kind = 'restart', target = 'haadmin@namenode', at = '40s', down = '1s'";
+    let plan = [&up, NN1_HANGS, &demote, &promote, interrupt];
+    let (text, status) = run(PAIR, BY_HAND, &plan[..4]);
+    assert!(status == 3 && text.contains("has not ended a command"), "{text}");
+    let (text, _) = run(PAIR, BY_HAND, &plan);
+    assert!(text.contains("active of ns1 (term 2)") && !text.contains("has not ended"), "{text}");
+}
+
+#[test]
+fn a_typo_is_in_the_line_that_counts_or_has_not_struck() {
+    let own = "config.hdfs.'dfs.ha.fencing.methods.ns1.nn2' = 'shell(/bin/true)'";
+    for (target, suffix, more, is_read) in [
+        ("zkfc1", "", "", true),
+        ("zkfc1", "", own, true),
+        ("zkfc1", ".prod", "", false),
+        ("nn1", "", "", false),
+    ] {
+        let typo = format!(
+            "kind = 'typo', target = '{target}', key = 'dfs.ha.fencing.methods{suffix}', \
+             value = 'shell(/bin/false)', at = '10s', until = 'never'"
+        );
+        let kill = "kind = 'kill', target = 'nn2', at = '40s', until = 'never'";
+        let (text, _) = run(PAIR, more, &[&typo, kill]);
+        let told = ["does not read that key", "(term 2)"].map(|words| text.contains(words));
+        assert!(text.contains("is killed") && told == [!is_read; 2], "{typo}: {text}");
+    }
+}
+
+#[test]
+fn a_restore_takes_files_of_another_that_its_target_can_start_from() {
+    for (design, target, from, strikes) in [
+        (PAIR, "jn1", "nn2", false),
+        (PAIR, "jn1", "jn1", false),
+        (PAIR, "jn1", "journalnode", true),
+        ("secondary-namenode", "nn1", "snn1", true),
+    ] {
+        let restore = format!("kind = 'restore', target = '{target}', from = '{from}', at = '9s'");
+        let (text, _) = run(design, "", &[&restore]);
+        assert!(text.contains(if strikes { "is restored" } else { "names nobody else" }), "{text}");
+    }
+}
+
+#[test]
+fn what_could_have_no_effect_is_refused() {
+    let picked = "kind = 'kill', target = 'zk-majority', pick = 'first', at = '1s', for = '1s'";
+    for (design, fault, why) in [
+        (DATABASES, command("1s", "database-damage db3"), "expected no arguments"),
+        (DATABASES, command("1s", "database-demote db1 db1"), "cannot copy itself"),
+        (DATABASES, command("1s", "database-force-members db2"), "no replication group"),
+        (PAIR, command("1s", "haadmin-failover -forcefence"), "with automatic failover"),
+        (PAIR, picked.to_string(), "`pick` chooses nobody"),
+    ] {
+        let (text, status) = run(design, "", &[&fault]);
+        assert!(status == 2 && text.contains(why), "{text}");
+    }
+    let (folder, early) = (Folder::new(), command("0s", "haadmin-failover"));
+    let early = folder.file("early.toml", &format!("fault = [{{{early}}}]"));
+    let (_, why, _) = outcome(&["run", "builtin/architectures/stock-qjm.toml", "--under", &early]);
+    assert!(why.contains("brings a design up"), "{why}");
+}
+
+#[test]
+fn nothing_runs_on_a_dark_host_and_nobody_there_is_busiest() {
+    let dark =
+        |whom, at| format!("kind = 'power-loss', target = '{whom}', at = '{at}', for = '1m'");
+    let format = command("9s", "namenode-initialize-shared-edits nn1");
+    let restart = "kind = 'restart', target = 'nn1', at = '20s', down = '1s'";
+    let (text, _) = run(PAIR, "", &[&dark("nn1", "5s"), &format, restart]);
+    assert!(text.contains("nobody was there") && text.contains("waits for its host"), "{text}");
+    let [first, second] = ["10s", "15s"].map(|at| dark("busiest-metastore", at));
+    let (text, _) = run(DATABASES, "", &[&first, &second]);
+    assert!(text.contains("× hms1") && text.contains("× hms2"), "{text}");
+}
