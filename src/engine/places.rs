@@ -4,8 +4,10 @@
 //! Never here: building them (that is `world`).
 //! Modelled on: -
 
+use super::core::{Delivery, Parked};
 use super::id::{HostId, ProcessId};
 use super::net::HostNet;
+use super::process::Input;
 use super::world::{World, id};
 
 impl World {
@@ -40,11 +42,15 @@ impl World {
         self.core.net.hosts[self.host_of(process).index()].up
     }
 
-    /// The first living process that is at work on an operator's command.
+    /// The first living process that is at work on an operator's command, or has yet to hear one.
     pub fn on_errand(&self) -> Option<ProcessId> {
-        let all = (0..).map(ProcessId).zip(&self.processes);
-        let busy = all.filter(|(_, one)| one.as_ref().is_some_and(|one| one.is_on_errand()));
-        busy.map(|(process, _)| process).find(|process| self.is_alive(*process))
+        let is_command = |one: &Parked| matches!(one.delivery, Delivery::Input(Input::Admin(_)));
+        let has_one = |index: &usize| {
+            self.processes[*index].as_ref().is_some_and(|one| one.is_on_errand())
+                || self.core.processes[*index].parked.iter().any(is_command)
+        };
+        let mut busy = (0..self.process_count()).filter(has_one).map(|index| ProcessId(id(index)));
+        busy.find(|process| self.is_alive(*process))
     }
 
     /// A host's name.

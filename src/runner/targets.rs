@@ -182,7 +182,10 @@ impl<'a> Targets<'a> {
             systems::Who::Busiest => {
                 let mut all = all.clone();
                 // Connections to a host that has vanished stay open for long.
-                all.sort_by_key(|one| world.is_alive(*one).then(|| world.connections_to(*one)));
+                if pick != Pick::All && all.iter().any(|one| world.is_alive(*one)) {
+                    all.retain(|one| world.is_alive(*one));
+                }
+                all.sort_by_key(|process| world.connections_to(*process));
                 all
             }
             systems::Who::Minority => return self.draw(&all, |voters| (voters - 1) / 2, fault),

@@ -244,7 +244,7 @@ pub enum Who {
     HoldsNot(history::Role),
     /// Those that have stored entries of a log; the newest is the one that did so last.
     Stores,
-    /// The dead, then the others by how many connections are open to them; the newest has most.
+    /// The living (or else all) by how many connections are open to them; the newest has most.
     Busiest,
     /// The largest number that a majority can lose, drawn; of each group.
     Minority,

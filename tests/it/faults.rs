@@ -368,7 +368,7 @@ fn a_selector_chooses_among_those_of_a_place_and_first_is_of_the_topology() {
     assert_eq!(struck("zk-storing", "first"), "zk1");
     assert_eq!(struck("zk-storing@rack:b", "first"), "zk2");
     assert_eq!(struck("zk-storing@rack:b", "all").split(' ').count(), 2);
-    assert_eq!(struck("zk-majority@rack:a", "newest").split(' ').count(), 2);
+    assert_eq!(struck("zk-majority@rack:a", "all").split(' ').count(), 2);
 }
 
 const HDFS: &str = "zookeeper = 3\njournalnode = 3\nnamenode = 2\nzkfc = 2\n\

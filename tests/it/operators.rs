@@ -4,7 +4,12 @@
 //! Never here: what a command does to its system (`scenarios/cases`).
 //! Modelled on: DESIGN 3.6.
 
+use hadr::runner::check_commands;
+use hadr::scenario::{Document, Vocabulary, load};
+
+use crate::cases::Disk;
 use crate::cli::{Folder, outcome};
+use crate::runs::Case;
 
 const PAIR: &str = "stock-qjm";
 const DATABASES: &str = "database/mysql-async";
@@ -51,6 +56,39 @@ fn a_command_that_hangs_is_told_and_can_be_interrupted() {
 }
 
 #[test]
+fn a_command_that_nobody_has_heard_yet_has_not_ended() {
+    let stop = "kind = 'stop', target = 'haadmin@namenode', at = '2s', until = 'never'";
+    let (text, status) = run(PAIR, "", &[stop, &command("5s", "haadmin-failover")]);
+    assert!(status == 3 && text.contains("has not ended a command"), "{text}");
+}
+
+#[test]
+fn a_run_lasts_until_users_are_led_back() {
+    let case = Case::load("sites/users-return", &["fault.1.at=15m", "fault.2.at=15m"]);
+    let moments = case.expect("a case").run(0).moments;
+    assert!(moments.iter().any(|moment| moment.name == "sites/returned"), "{moments:?}");
+}
+
+/// One that is refused would take its disaster out of the default comparison, without a failure.
+#[test]
+fn a_shipped_design_takes_the_commands_of_the_shipped_disasters() {
+    let design = Case::load("../architectures/whole/warm-standby", &[]).expect("a design");
+    let (words, mut tried) = (Vocabulary::of(&design.registry), 0);
+    let folders = ["database", "sites"].map(|of| format!("scenarios/disasters/{of}"));
+    for file in folders.iter().flat_map(|folder| std::fs::read_dir(folder).expect("a folder")) {
+        let file = file.expect("a file").path().display().to_string();
+        let document = load(&file, &[], &Disk, &words).expect("it is right").document;
+        if let Document::Disaster(disaster) = document
+            && let Ok(scenario) = design.scenario.under(&disaster, &words)
+        {
+            assert_eq!(check_commands(&scenario, &design.registry), Ok(()), "{file}");
+            tried += 1;
+        }
+    }
+    assert!(10 < tried, "{tried}");
+}
+
+#[test]
 fn a_typo_is_in_the_line_that_counts_or_has_not_struck() {
     let own = "config.hdfs.'dfs.ha.fencing.methods.ns1.nn2' = 'shell(/bin/true)'";
     for (target, suffix, more, is_read) in [
@@ -90,7 +128,6 @@ fn what_could_have_no_effect_is_refused() {
     for (design, fault, why) in [
         (DATABASES, command("1s", "database-damage db3"), "expected no arguments"),
         (DATABASES, command("1s", "database-demote db1 db1"), "cannot copy itself"),
-        (DATABASES, command("1s", "database-force-members db2"), "no replication group"),
         (PAIR, command("1s", "haadmin-failover -forcefence"), "with automatic failover"),
         (PAIR, picked.to_string(), "`pick` chooses nobody"),
     ] {

@@ -31,9 +31,6 @@ impl Injuries {
     pub(in crate::runner) fn open_errand(&self, world: &World) -> Option<String> {
         let tool = self.calm_after_errands.and(world.on_errand())?;
         let (name, host) = (world.process_name(tool), world.host_name(world.host_of(tool)));
-        Some(format!(
-            "{name}, on host {host}, has not ended a command and begins no other; see \
-             docs/SCENARIOS.md on how to interrupt it, or to place it elsewhere"
-        ))
+        Some(format!("{name}, on host {host}, has not ended a command (docs/SCENARIOS.md)"))
     }
 }

@@ -494,6 +494,10 @@ impl Process for DistCp {
         }
     }
 
+    fn is_on_errand(&self) -> bool {
+        self.asked.iter().any(|(caller, _)| caller.is_none())
+    }
+
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             ROUND => "interval of DistCp",

@@ -5,7 +5,6 @@
 //! Modelled on: runbooks.
 
 use super::api::{DatabaseCommand, DatabaseConsole};
-use super::keys;
 use super::system::{BACKUP, DATABASE};
 use crate::engine::config::parse_span;
 use crate::engine::id::ProcessId;
@@ -45,10 +44,6 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
         aimed: false,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
-            let named = population.of_role(DATABASE).find(|one| arguments.contains(&one.name));
-            if let Some(alone) = named.filter(|one| one.config.get(keys::GROUP_NAME).is_empty()) {
-                return Err(format!("{} is in no replication group", alone.name));
-            }
             command(world, population, arguments, DatabaseCommand::ForceMembers)
         },
     },

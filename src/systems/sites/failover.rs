@@ -386,6 +386,10 @@ impl Process for SiteFailover {
         }
     }
 
+    fn is_on_errand(&self) -> bool {
+        self.copies_left != 0
+    }
+
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             CHECK | ARMS => "check interval",
