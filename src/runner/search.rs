@@ -11,6 +11,7 @@ use super::behaviour::Behaviour;
 use super::session::{Session, Watch};
 use super::targets::Targets;
 use crate::engine::time::{SimDuration, SimTime};
+use crate::faults::draw::Typos;
 use crate::faults::{Fate, Fault, Group, Injury, Kind};
 use crate::oracle::sometimes::Reached;
 use crate::oracle::{Gap, Violation};
@@ -145,6 +146,24 @@ impl Session {
     /// Whether a file of this design may have it: it is no command that the design refuses.
     pub fn takes(&self, kind: &Kind) -> bool {
         check_commands_among([kind], self.scenario(), &self.registry).is_ok()
+    }
+
+    /// The same typos key by key, each for those who read its key: to others it is a mere restart.
+    pub fn aimed(&self, typos: &[Typos]) -> Vec<Typos> {
+        let who = (&*self.population, &*self.registry);
+        let reads = |one: &Group, (key, value): &(String, String)| {
+            let Group::Process(name) = one else { return false };
+            self.population
+                .named(name)
+                .is_some_and(|one| self.injuries.reads(one, (key, value), who))
+        };
+        let by_key = typos.iter().flat_map(|Typos { of, lines }| {
+            lines.chunk_by(|one, other| one.0 == other.0).map(|lines| Typos {
+                of: of.iter().filter(|one| reads(one, &lines[0])).cloned().collect(),
+                lines: lines.to_vec(),
+            })
+        });
+        by_key.filter(|typos| !typos.of.is_empty()).collect()
     }
 
     /// Whether every process and host is there that a fault calls by its name.

@@ -31,7 +31,7 @@ use crate::runner::behaviour::{Behaviour, Hit};
 use crate::runner::{Judged, Session, Trunk};
 
 /// Grows when a search draws or judges otherwise: what an older one has stored counts no more.
-pub const VERSION: u64 = 10;
+pub const VERSION: u64 = 11;
 
 /// Branches in a round.
 const BRANCHES: u64 = 32;

@@ -289,6 +289,9 @@ impl Design {
         });
         palette.messages = self.heard(how.root)?;
         palette.also = Rare::ALL.into_iter().filter(|rare| how.also.contains(rare)).collect();
+        if palette.also.contains(&Rare::Typo) {
+            palette.typos = opened.aimed(&palette.typos);
+        }
         let warm_of = |scenario: Arc<Scenario>| {
             move |seed| {
                 let session = Session::warm(scenario.clone(), self.registry.clone(), seed);

@@ -14,7 +14,9 @@ use crate::engine::world::World;
 use crate::faults::{Kind, Unstruck};
 use crate::runner::assemble::blueprint;
 use crate::runner::targets::Targets;
-use crate::systems::{Build, Names, Placed, Population};
+use crate::systems::{Build, Names, Placed, Population, Registry};
+
+type Who<'a> = (&'a Population, &'a Registry);
 
 /// What a builder is told beside who is there.
 #[derive(Debug)]
@@ -63,31 +65,42 @@ impl Injuries {
         processes: &[ProcessId],
         (world, targets): (&mut World, &Targets<'_>),
     ) -> Result<(), Unstruck> {
-        let population = targets.population;
+        let who @ (population, _) = (targets.population, targets.registry);
         let struck = population.all().iter().filter(|one| processes.contains(&one.process));
         let struck = Vec::from_iter(struck.map(|placed| {
             let typos = self.typos_of(placed.process).chain(line);
             typos.fold(placed.clone(), |placed, typo| mistyped(placed, typo, population))
         }));
-        let Kit { plants, sizes, names } = &*self.kit;
-        let mut names = names.clone();
-        let mut build = Build::new(population, self.seed, plants, sizes, &mut names);
-        let mut reads = |placed: &Placed, key| {
-            placed.config.clone().is_read(lines_of(key, placed, population), |config| {
-                let on_trial = Placed { config, ..placed.clone() };
-                drop(blueprint(&on_trial, &mut build, targets.registry));
-            })
-        };
-        if line.is_some_and(|(key, _)| !struck.iter().any(|placed| reads(placed, key))) {
+        if line.is_some_and(|line| !struck.iter().any(|one| self.reads(one, line, who))) {
             return Err(Unstruck::NoKey);
         }
         for placed in struck {
-            let built = blueprint(&placed, &mut build, targets.registry);
+            let built = self.built(&placed, who);
             world.kill(placed.process);
             world.install(placed.process, built.unwrap_or_else(|_| Box::new(Unfit)));
             self.look_after(&[placed.process], world);
         }
         Ok(())
+    }
+
+    /// Whether this line would count for a process.
+    pub(in crate::runner) fn reads(
+        &self,
+        placed: &Placed,
+        line: (&str, &str),
+        who: Who<'_>,
+    ) -> bool {
+        let config = mistyped(placed.clone(), line, who.0).config;
+        config.is_read(lines_of(line.0, placed, who.0), |config| {
+            drop(self.built(&Placed { config, ..placed.clone() }, who));
+        })
+    }
+
+    fn built(&self, placed: &Placed, who: Who<'_>) -> Result<Box<dyn Process>, String> {
+        let (Kit { plants, sizes, names }, (population, registry)) = (&*self.kit, who);
+        let mut names = names.clone();
+        let mut build = Build::new(population, self.seed, plants, sizes, &mut names);
+        blueprint(placed, &mut build, registry)
     }
 
     /// Those that have struck it and not ended, in the plan's order.
