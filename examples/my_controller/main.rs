@@ -137,6 +137,7 @@ pub(crate) const MINE: System = System {
     }]],
     parts: &[],
     same_files: &[],
+    command_ends: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

@@ -9,6 +9,7 @@ use crate::engine::time::SimDuration;
 use crate::measure::agreement::{Count, fisher};
 use crate::measure::interval::{Share, rare};
 use crate::measure::quantile::Level;
+use crate::runner::Record;
 
 /// What may not become worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,8 +67,7 @@ pub fn judge(summary: &Summary, criteria: &[Criterion]) -> Vec<Judgement> {
         for criterion in criteria.iter().filter(|one| !is_blind(**one, [old, cell])) {
             for (what, mut worse, mut claim) in compare(*criterion, old, cell) {
                 if let (Some(false), unharmed @ 1..) = (worse, old.unharmed + cell.unharmed) {
-                    (worse, claim) =
-                        (None, format!("in {unharmed} runs no fault struck, or too early or late"));
+                    (worse, claim) = (None, format!("in {unharmed} runs {}", Record::UNHARMED));
                 }
                 judged.push(Judgement {
                     criterion: *criterion,

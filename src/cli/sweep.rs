@@ -277,7 +277,7 @@ fn doubt<'a>(runs: impl Iterator<Item = &'a Record> + Clone) -> Outcome {
         return Err(Failure::Status(3));
     }
     if runs.clone().any(Record::went_unharmed) {
-        complain("inconclusive: in some runs no fault struck, or too early or late");
+        complain(&format!("inconclusive: in some runs {}", Record::UNHARMED));
         return Err(Failure::Status(3));
     }
     // The others stand in the tables.

@@ -45,12 +45,17 @@ impl World {
     /// The first living process that is at work on an operator's command, or has yet to hear one.
     pub fn on_errand(&self) -> Option<ProcessId> {
         let is_command = |one: &Parked| matches!(one.delivery, Delivery::Input(Input::Admin(_)));
-        let has_one = |index: &usize| {
-            self.processes[*index].as_ref().is_some_and(|one| one.is_on_errand())
-                || self.core.processes[*index].parked.iter().any(is_command)
+        let has_one = |process: &ProcessId| {
+            self.is_on_errand(*process)
+                || self.core.processes[process.index()].parked.iter().any(is_command)
         };
-        let mut busy = (0..self.process_count()).filter(has_one).map(|index| ProcessId(id(index)));
+        let mut busy = (0..self.process_count()).map(|index| ProcessId(id(index))).filter(has_one);
         busy.find(|process| self.is_alive(*process))
+    }
+
+    /// Whether a process is at work on an operator's command; a dead one, whether it was.
+    pub fn is_on_errand(&self, process: ProcessId) -> bool {
+        self.processes[process.index()].as_ref().is_some_and(|one| one.is_on_errand())
     }
 
     /// A host's name.

@@ -16,6 +16,7 @@ use super::run_text::{Shown, plural};
 use crate::campaign::layout::Layout;
 use crate::campaign::summary::{CellSummary, Summary};
 use crate::check::Checked;
+use crate::runner::Record;
 
 /// Of GB/T 20988-2007.
 const HIGHEST_LEVEL: &str = "6";
@@ -292,8 +293,9 @@ fn verdicts(page: &mut String, summary: &Summary, paint: Paint) {
     page.push_str(&format!("\n{}\n", paint.with(ink, &text)));
     if let unharmed @ 1.. = sum(|cell| cell.unharmed) {
         let text = format!(
-            "in {unharmed} of them no fault struck, or too early or late; where others of their \
-             pair tell more, those that nobody noticed are in no number"
+            "in {unharmed} of them {}; where others of their pair tell more, those that nobody \
+             noticed are in no number",
+            Record::UNHARMED
         );
         page.push_str(&format!("{}\n", paint.with(Ink::Doubt, &text)));
     }

@@ -80,8 +80,7 @@ fn remarks(summary: &Summary, paint: Paint) -> String {
     let mut lines = String::new();
     for cell in &summary.cells {
         let runs = plural(cell.unharmed, "run");
-        let unharmed =
-            (0 < cell.unharmed).then(|| format!("in {runs} no fault struck, or too early or late"));
+        let unharmed = (0 < cell.unharmed).then(|| format!("in {runs} {}", Record::UNHARMED));
         let open = cell.undecided.iter().map(|gap| format!("objective open: {gap}"));
         let missed = cell.missed.iter().map(|one| format!("objective missed: {}", one.claim));
         let doubts = unharmed.into_iter().chain(open).map(|text| (Ink::Doubt, text));

@@ -10,6 +10,7 @@ use super::plots::validation_stem;
 use crate::campaign::validate::{
     Count, Experiment, Match, OUTAGE, OutcomeRow, Seen, SpanRow, verdict,
 };
+use crate::runner::Record;
 
 /// A line of a table: what, measured, simulated, p, verdict.
 type Cells = [String; 5];
@@ -100,7 +101,7 @@ pub fn markdown(table: &[Experiment], plots: &str) -> String {
 fn unharmed(experiment: &Experiment) -> String {
     match experiment.unharmed {
         0 => String::new(),
-        runs => format!("; in {runs} of them no fault struck, or too early or late"),
+        runs => format!("; in {runs} of them {}", Record::UNHARMED),
     }
 }
 

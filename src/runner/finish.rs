@@ -7,8 +7,8 @@
 use super::objectives::Asked;
 use super::paths::Paths;
 use super::record::{
-    CUT_SHORT, CensusRow, ExitRecord, FailoverRecord, FaultRecord, NOT_YET_UP, Phase, Record,
-    ResourceRecord, ServiceRecord, TOO_LATE, TimelineLine, Weight,
+    CUT_SHORT, CensusRow, ExitRecord, FailoverRecord, FaultRecord, IN_VAIN, NOT_YET_UP, Phase,
+    Record, ResourceRecord, ServiceRecord, TOO_LATE, TimelineLine, Weight,
 };
 use super::session::Session;
 use super::trace::Trace;
@@ -48,6 +48,8 @@ impl Session {
         let holders = self.holders(crate::history::Role::Active);
         let active_at_end = holders.into_iter().map(str::to_string).collect();
         let errand = self.injuries.open_errand(&self.world);
+        let has_failed =
+            self.moments.commands_failed == Some(true) && self.scenario.finding.is_none();
         let before_audit = (self.watch.trace && !self.watch.audit).then(|| self.clone());
         if !self.scenario.loads.is_empty() && self.world.limit_hit().is_none() {
             self.audit();
@@ -56,6 +58,10 @@ impl Session {
         let mut record = self.record(end, before);
         record.active_at_end = active_at_end;
         record.gaps.extend(errand.map(|what| Gap::Unseen { what }));
+        if has_failed && !record.faults.iter().any(FaultRecord::injures) && record.went_unnoticed()
+        {
+            record.gaps.push(Gap::Unseen { what: IN_VAIN.to_string() });
+        }
         for service in &mut record.services {
             let (phases, gaps) = cut.remove(&service.name).unwrap_or_default();
             service.phases = phases;

@@ -1,6 +1,6 @@
 //! Moments: who was active when the first fault struck, and when each step was heard of.
 //!
-//! Here: the first few moments of each name.
+//! Here: the first few moments of each name; whether commands failed.
 //! Never here: what a step means.
 //! Modelled on: the first matching line of a daemon's log.
 
@@ -19,6 +19,8 @@ pub(super) struct Moments {
     /// `None`: no fault struck yet.
     active_at_onset: Option<Vec<String>>,
     first: OrdMap<NoteName, Vec<SimTime>>,
+    /// Whether each command has failed that has ended; `None`: none has.
+    pub(super) commands_failed: Option<bool>,
 }
 
 impl Moments {
@@ -37,6 +39,12 @@ impl Moments {
             if moments.len() < NTH_MAX {
                 moments.push(at);
             }
+        }
+    }
+
+    pub(super) fn command_ended(&mut self, has_failed: bool) {
+        if self.active_at_onset.is_some() {
+            *self.commands_failed.get_or_insert(true) &= has_failed;
         }
     }
 

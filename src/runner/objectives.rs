@@ -154,7 +154,7 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
             Held::Unseen("not all writes could be read back")
         }
         true if of == Of::Design && records.iter().any(Record::went_unharmed) => {
-            Held::Unseen("in some runs no fault struck, or too early or late")
+            Held::Unseen("in some runs no fault struck, or too early or late, or commands failed")
         }
         true if may_be_more(objective, is_cut_short, &runs, of) => {
             Held::Unseen("in a longer run it would be more")

@@ -67,37 +67,46 @@ pub struct Record {
 pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
 /// What is said of a service whose worst outage is its start, behind its name.
 pub(super) const NOT_YET_UP: &str = "was not up before the fault: lengthen run.warm_up";
+/// What is not seen of a plan of commands alone, which have failed unnoticed.
+pub(super) const IN_VAIN: &str = "what the operator's command costs: it has failed";
 /// Why a fault has not struck that was due behind the horizon.
 pub(super) const TOO_LATE: &str = "it came after the run's end";
 
 impl Record {
+    /// What is said of runs that [went unharmed](Self::went_unharmed).
+    pub const UNHARMED: &str = "no fault struck, or too early or late, or commands failed";
+
     /// Whether it was to be injured and was not, or before it was up, or ended before a fault could
     /// show: it says nothing of its disaster. Commands and supervisors may have been there to bring
     /// it up.
     pub fn went_unharmed(&self) -> bool {
         let is_untimely = |gap: &Gap| match gap {
-            Gap::Unseen { what } => what == CUT_SHORT || what.ends_with(NOT_YET_UP),
+            Gap::Unseen { what } => {
+                [CUT_SHORT, IN_VAIN].contains(&&**what) || what.ends_with(NOT_YET_UP)
+            }
             Gap::FaultNeverStruck { why, .. } => why == TOO_LATE,
             Gap::CheckerGaveUp { .. } | Gap::AuditIncomplete { .. } => false,
         };
         if self.gaps.iter().any(is_untimely) {
             return true;
         }
-        let injures = |fault: &&FaultRecord| !["admin", "supervise"].contains(&fault.kind.as_str());
-        let injuries: Vec<_> = self.faults.iter().filter(injures).collect();
+        let injuries: Vec<_> = self.faults.iter().filter(|fault| fault.injures()).collect();
         let planned = if injuries.is_empty() { self.faults.iter().collect() } else { injuries };
         !planned.is_empty() && planned.iter().all(|fault| fault.at.is_none())
     }
 
     /// Whether it [went unharmed](Self::went_unharmed), and nothing was noticed of what did strike.
     pub fn is_blank(&self) -> bool {
+        self.went_unharmed() && self.went_unnoticed()
+    }
+
+    pub(super) fn went_unnoticed(&self) -> bool {
         let is_well = |ServiceRecord { measure, .. }: &ServiceRecord| {
             measure.unavailable.is_zero()
                 && measure.rto == Rto::Lasted(SimDuration::ZERO)
                 && measure.loss.is_none_or(|loss| loss.lost_ops == 0)
         };
-        self.went_unharmed()
-            && self.services.iter().all(is_well)
+        self.services.iter().all(is_well)
             && self.split_brain.iter().all(|one| one.found.grade() == 0)
     }
 
@@ -119,6 +128,12 @@ pub struct FaultRecord {
     pub target: String,
     /// When it was healed; `None`: not in this run.
     pub until: Option<SimTime>,
+}
+
+impl FaultRecord {
+    pub(super) fn injures(&self) -> bool {
+        !["admin", "supervise"].contains(&self.kind.as_str())
+    }
 }
 
 /// One service.

@@ -425,6 +425,10 @@ impl Session {
     }
 
     fn has_died(&mut self, process: ProcessId, by_itself: bool) {
+        if self.world.is_on_errand(process) && !self.world.is_alive(process) {
+            let at = (self.world.now(), EventId(self.world.events()));
+            self.story.errand_lost(at, self.world.process_name(process));
+        }
         self.world.note(process, Fact::Died { by_itself });
         self.measures.process_ended(process, self.world.now());
         // The dead hold nothing; nobody else can say so.

@@ -61,6 +61,10 @@ impl Story {
         self.line((at, event), who, what, weight);
     }
 
+    pub(super) fn errand_lost(&mut self, at: (SimTime, EventId), who: &str) {
+        self.line(at, who, "dies in the middle of a command".to_string(), Weight::Alarm);
+    }
+
     /// Who noted a fact, and what it says.
     pub(super) fn say(
         &self,

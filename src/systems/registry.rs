@@ -54,6 +54,8 @@ pub struct System {
     pub parts: &'static [PartSpec],
     /// Roles that can start from each other's files.
     pub same_files: &'static [&'static str],
+    /// Notes with which an operator's command ends; their first field is 0 if it has failed.
+    pub command_ends: &'static [NoteName],
     /// Roles whose processes answer an [`super::Inspection`].
     pub inspected: &'static [&'static str],
     /// Processes that come with others (an sshd with each NameNode's host).
@@ -417,6 +419,11 @@ impl Registry {
 
     fn milestones(&self) -> impl Iterator<Item = (NoteName, &'static str)> {
         self.systems.iter().flat_map(|system| system.milestones.iter().copied())
+    }
+
+    /// Whether a note is one of [`System::command_ends`].
+    pub fn ends_a_command(&self, note: NoteName) -> bool {
+        self.systems.iter().any(|system| system.command_ends.contains(&note))
     }
 
     /// The phase that a note ends.

@@ -4,7 +4,8 @@
 //! Never here: what a command does to its system (`scenarios/cases`).
 //! Modelled on: DESIGN 3.6.
 
-use hadr::runner::check_commands;
+use hadr::faults::Group;
+use hadr::runner::{Watch, check_commands};
 use hadr::scenario::{Document, Vocabulary, load};
 
 use crate::cases::Disk;
@@ -53,6 +54,34 @@ fn a_command_that_hangs_is_told_and_can_be_interrupted() {
     assert!(status == 3 && text.contains("has not ended a command"), "{text}");
     let (text, _) = run(PAIR, BY_HAND, &plan);
     assert!(text.contains("active of ns1 (term 2)") && !text.contains("has not ended"), "{text}");
+    assert_eq!(text.matches("dies in the middle of a command").count(), 1, "{text}");
+}
+
+#[test]
+fn a_command_that_fails_unnoticed_says_nothing_of_what_it_costs() {
+    let is_blank = |plan: &[&str]| {
+        let plan = format!("fault=[{{{}}}]", plan.join("}, {"));
+        Case::load("base", &[&plan]).expect("a case").run(0).is_blank()
+    };
+    let refused = |at| command(at, "haadmin-transition-to-standby nn1");
+    let harmless = "kind = 'kill', target = 'jn1', at = '1s', for = '1s'";
+    assert!(is_blank(&[&refused("5s")]));
+    assert!(!is_blank(&[&refused("5s"), harmless]));
+    assert!(!is_blank(&[&refused("0s"), &command("5s", "fencing-scripts fail")]));
+    assert!(!is_blank(&[&refused("5s"), &command("9s", "haadmin-failover")]));
+}
+
+#[test]
+fn a_search_gives_a_typo_to_those_who_read_its_key() {
+    let case = Case::load("base", &[]).expect("a case");
+    let offered = case.scenario.palette(&Vocabulary::of(&case.registry)).typos;
+    let aimed = case.open(0, Watch::default()).aimed(&offered);
+    let readers = |key| {
+        let of = aimed.iter().filter(|typos| typos.lines[0].0 == key).flat_map(|typos| &typos.of);
+        Vec::from_iter(of.map(Group::phrase)).join(" ")
+    };
+    let keys = ["ha.zookeeper.session-timeout.ms", "dfs.ha.log-roll.period", "syncLimit"];
+    assert_eq!(keys.map(readers), ["zkfc1 zkfc2", "nn1 nn2", "zk1 zk2 zk3"]);
 }
 
 #[test]

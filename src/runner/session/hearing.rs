@@ -69,8 +69,11 @@ impl Session {
         if !is_loss {
             self.claims.observe(entry.by, fact);
         }
-        if let Fact::Noted { name, .. } = *fact {
+        if let Fact::Noted { name, fields } = *fact {
             self.moments.noted(entry.at, name);
+            if self.registry.ends_a_command(name) {
+                self.moments.command_ended(fields[0] == 0);
+            }
             if let Some(phase) = self.registry.phase_ended_by(name) {
                 self.world.lay_milestone(entry.event, Mark::named(phase));
             }

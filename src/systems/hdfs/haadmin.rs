@@ -84,7 +84,7 @@ impl Interface for HaAdminConsole {
     }
 }
 
-const DONE: NoteName = NoteName::named("haadmin/done");
+pub(super) const DONE: NoteName = NoteName::named("haadmin/done");
 
 /// Every note.
 pub const NOTES: &[NoteSpec] = &[NoteSpec {

@@ -77,6 +77,7 @@ pub const SYSTEM: System = System {
     ],
     parts: &[],
     same_files: &["namenode", "secondary-namenode", "fsimage-backup"],
+    command_ends: &[super::haadmin::DONE],
     inspected: &namenode_roles::INSPECTED,
     companions: controllers::companions,
 };

@@ -293,6 +293,7 @@ pub const SYSTEM: System = System {
     plants: &[&PLANTS],
     parts: &[],
     same_files: &[],
+    command_ends: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

@@ -151,6 +151,7 @@ pub const SYSTEM: System = System {
     plants: &[],
     parts: &[],
     same_files: &[],
+    command_ends: &[],
     inspected: &[],
     companions: |_| Vec::new(),
 };

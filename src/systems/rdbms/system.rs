@@ -359,6 +359,7 @@ pub const SYSTEM: System = System {
     plants: &[&PLANTS],
     parts: &[],
     same_files: &[],
+    command_ends: &[],
     inspected: &[POSTGRESQL],
     companions,
 };

@@ -84,6 +84,7 @@ pub const SYSTEM: System = System {
     // `dataDir`, where the log has a `dataLogDir`.
     parts: &[PartSpec { role: SERVER_ROLE, files: "snapshot" }],
     same_files: &[],
+    command_ends: &[],
     inspected: &[SERVER_ROLE],
     companions: |_| Vec::new(),
 };
