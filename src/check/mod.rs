@@ -109,13 +109,7 @@ pub fn check(design: &Design<'_>) -> Checked {
     if findings.iter().any(ends_all) {
         findings.iter_mut().filter(|one| !ends_all(one)).for_each(|one| one.drill = None);
     }
-    // Or on Metastores that find a database which is promoted.
-    let mut readers = design.of_role("metastore").chain(design.of_role("hms-client"));
-    if readers.any(|one| !design.reads(one, "hadr.metastore.databases").text.is_empty()) {
-        for finding in &mut findings {
-            finding.drill.take_if(|drill| drill.service == "hms-ddl");
-        }
-    }
+    statements::drop_drills_without_successor(design, &mut findings);
     for drill in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
         fit(drill, design);
     }

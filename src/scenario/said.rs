@@ -39,6 +39,8 @@ pub struct Said {
     pub key: String,
     /// Whose file it stands in: `zookeeper`, `mysql`; none: in a scenario.
     pub family: Option<&'static str>,
+    /// The role or process for which alone it holds.
+    pub only: Option<String>,
     /// As read, variables replaced.
     pub value: String,
     /// Names in the value that a table of hosts knows, and the one name of each.
@@ -72,13 +74,14 @@ impl Sources {
 /// What stands in a scenario: keys below `config` and `override`, roles below `topology`.
 pub(super) fn said_in(root: &Node, sources: &Sources, words: &Vocabulary) -> Vec<Said> {
     let mut said = Vec::new();
-    let mut say = |name: &str, key: String, value: String, place: Place| {
+    let mut say = |name: &str, key: String, value: String, place: Place, only| {
         let at = sources.spot(place, name.chars().count());
         let (name, aliases) = (name.to_string(), BTreeMap::new());
-        said.push(Said { name, key, family: None, value, aliases, at, counts: true });
+        said.push(Said { name, key, family: None, only, value, aliases, at, counts: true });
     };
     let tables = |name: &str| root.get(name).and_then(Node::table).into_iter().flatten();
-    for (section, entry) in tables("config").chain(tables("override")) {
+    let overrides = tables("override").map(|table| (table, Some(table.0.clone())));
+    for ((section, entry), only) in tables("config").map(|table| (table, None)).chain(overrides) {
         let family = words.sections.iter().find(|known| known.name == section);
         let rows = match family {
             Some(section) => words.keys_of(section.family),
@@ -86,21 +89,21 @@ pub(super) fn said_in(root: &Node, sources: &Sources, words: &Vocabulary) -> Vec
         };
         for (name, entry) in entry.node.table().into_iter().flatten() {
             let key = find(&rows, name).map_or_else(|| name.clone(), |found| found.name);
-            say(name, key, entry.node.scalar().unwrap_or_default(), entry.place);
+            say(name, key, entry.node.scalar().unwrap_or_default(), entry.place, only.clone());
         }
     }
     let topology = root.get("topology");
     let table = |name: &str| topology.and_then(|node| node.get(name)).and_then(Node::table);
     for (role, entry) in table("roles").into_iter().flat_map(Table::iter) {
         let count = entry.node.get("count").unwrap_or(&entry.node);
-        say(role, role.clone(), count.scalar().unwrap_or_default(), entry.place);
+        say(role, role.clone(), count.scalar().unwrap_or_default(), entry.place, None);
     }
     for host in topology.and_then(|node| node.get("host")).and_then(Node::list).unwrap_or(&[]) {
         let name = host.get("name").and_then(Node::text).unwrap_or_default();
         for runs in host.get("runs").and_then(Node::list).unwrap_or(&[]) {
             let node = runs.get("role").unwrap_or(runs);
             let role = node.text().unwrap_or_default();
-            say(role, role.to_string(), name.to_string(), node.place);
+            say(role, role.to_string(), name.to_string(), node.place, None);
         }
     }
     said

@@ -95,7 +95,8 @@ pub(super) fn read_settings(
     }
     for (name, entry) in root.get("override").and_then(Node::table).into_iter().flatten() {
         let process = processes.iter().find(|process| process.name == *name);
-        let role = process.map_or(name.as_str(), |process| process.role.as_str());
+        let process = process.or_else(|| processes.iter().find(|process| process.role == *name));
+        let role = process.map_or(name.as_str(), |process| process.built_by.as_str());
         let Some(role) = words.role(role) else {
             let names = processes.iter().map(|process| process.name.as_str());
             let known = names.chain(words.roles.iter().map(|role| role.name));

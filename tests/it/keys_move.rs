@@ -298,7 +298,13 @@ const WHERE: &[(&str, &[&str])] = &[
     ),
     (
         "postgres-silent",
-        &["synchronous_mode", "synchronous_mode_strict", "wal_sender_timeout", "watchdog.mode"],
+        &[
+            "synchronous_mode",
+            "synchronous_mode_strict",
+            "tags.nosync",
+            "wal_sender_timeout",
+            "watchdog.mode",
+        ],
     ),
     (
         "postgres-dark",
@@ -306,6 +312,8 @@ const WHERE: &[(&str, &[&str])] = &[
             "hadr.postgres.cold-cache",
             "loop_wait",
             "retry_timeout",
+            "tags.failover_priority",
+            "tags.nofailover",
             "synchronous_commit",
             "synchronous_standby_names",
             "ttl",

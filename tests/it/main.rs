@@ -32,6 +32,7 @@ mod metastore;
 mod observers;
 mod operators;
 mod parts;
+mod patroni;
 mod phases;
 mod piped;
 mod planted;

@@ -4,6 +4,7 @@
 //! Never here: who stands before the servers (`doors`).
 //! Modelled on: MariaDB's and MySQL's replication; Orchestrator `recoverDeadMaster`.
 
+use super::successors::{has_patroni, may_wait_for_ever, members};
 use super::{DATABASE_URL, GROUPS, PATIENCE_MAX, SOCKET_TIMEOUT};
 use crate::check::design::{Design, Origin};
 use crate::check::drill::{Drill, Load, Shows, admin, fault, quoted, seconds};
@@ -79,7 +80,7 @@ const READ_ONLY: &str = "read_only";
 const GROUP_NAME: &str = "group_replication_group_name";
 
 /// Databases that know semi-synchronous replication; the members of a group agree without it.
-fn replicated<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Placed> {
+pub(super) fn replicated<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Placed> {
     let is_off = |text: &str| ["off", "0", "false"].contains(&&*text.to_lowercase());
     let is_galera = design.first_of(&GROUPS[1..]).is_some()
         && !design.all_of("wsrep_on").last().is_some_and(|said| is_off(&said.value));
@@ -93,7 +94,7 @@ fn waits(design: &Design<'_>, primary: &Placed) -> bool {
 }
 
 /// A person makes a replica the primary.
-fn promotion(replica: &Placed, at: &str) -> String {
+pub(super) fn promotion(replica: &Placed, at: &str) -> String {
     admin("database-promote", &[&replica.name], at)
 }
 
@@ -214,13 +215,19 @@ pub(super) fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
     let url = design.reads(metastore, DATABASE_URL);
     let mut databases = design.of_role("database");
     let (primary, replica) = (databases.next()?, databases.next()?);
+    let primary = members(design).map_or(primary, |(primary, _)| primary);
     if read_timeout(&url.text).is_some() {
         return None;
     }
     let has_front =
         design.of_role("database-proxy").chain(design.of_role("database-address")).next().is_some();
     // Longer than innodb_lock_wait_timeout: who waits for a lock hears so from the database.
-    let instead = match url.text.starts_with("jdbc:postgresql:") {
+    let instead = match url.text.starts_with("jdbc:postgresql:")
+        || url.stock && has_patroni(primary)
+    {
+        true if !has_front => {
+            "jdbc:postgresql://DATABASE/hive?socketTimeout=60&targetServerType=primary"
+        }
         true => "jdbc:postgresql://DATABASE/hive?socketTimeout=60",
         // Each new connection tries the lost host first, for as long as the pool waits.
         false if !has_front => "jdbc:mysql://DATABASE/hive?socketTimeout=60000&connectTimeout=5000",
@@ -233,7 +240,7 @@ pub(super) fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
     );
     // Impatient clients leave such a Metastore, and begin anew elsewhere.
     let patience = design.reads(metastore, SOCKET_TIMEOUT).span;
-    if patience.is_none_or(|span| span <= PATIENCE_MAX) {
+    if patience.is_none_or(|span| span <= PATIENCE_MAX) || may_wait_for_ever(design, primary) {
         return Some(finding);
     }
     let mut faults = vec![

@@ -6,7 +6,9 @@
 
 mod databases;
 mod doors;
+mod successors;
 
+pub(super) use self::successors::drop_drills_without_successor;
 use super::Family;
 use super::clients::PACKAGE;
 use super::design::{Design, Origin};
@@ -88,6 +90,8 @@ pub(super) const FAMILY: Family = Family {
         &doors::RARE_CHECKS,
         &doors::DROPPED,
         &databases::SESSIONS_STICK,
+        &successors::ALL_BARRED,
+        &successors::LEFT_OUT,
     ],
     find,
 };
@@ -153,6 +157,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found.extend(databases::no_read_timeout(design));
     found.extend(databases::no_backup(design));
     found.extend(databases::sessions_stick(design));
+    found.extend(successors::all_barred(design));
+    found.extend(successors::left_out(design));
     if count("catalogd") == 1 {
         let injury = "the only catalogd's process is killed";
         let killed = [fault("kill", "active-catalogd", "10s", "never")];

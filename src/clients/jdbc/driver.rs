@@ -8,8 +8,11 @@
 
 use crate::engine::time::SimDuration;
 
-/// Options that are read. A driver of MySQL or MariaDB counts milliseconds, PostgreSQL's seconds.
-pub const OPTIONS: [&str; 2] = [CONNECT_TIMEOUT, SOCKET_TIMEOUT];
+/// A driver of MySQL or MariaDB counts milliseconds, PostgreSQL's seconds.
+const TIMEOUTS: [&str; 2] = [CONNECT_TIMEOUT, SOCKET_TIMEOUT];
+/// With one of these PostgreSQL's driver passes a server over that does not accept writes.
+const SEEKS_PRIMARY: [(&str, &str); 2] =
+    [("targetServerType", "primary"), ("targetServerType", "master")];
 
 const CONNECT_TIMEOUT: &str = "connectTimeout";
 const SOCKET_TIMEOUT: &str = "socketTimeout";
@@ -27,6 +30,8 @@ pub struct Driver {
     pub greet_max: SimDuration,
     /// For what a statement gives.
     pub read_max: SimDuration,
+    /// Whether it looks for a server that writes; else it takes the first that answers.
+    pub seeks_primary: bool,
 }
 
 impl Driver {
@@ -57,7 +62,7 @@ impl Driver {
             let connect_max = connect.unwrap_or(login_max);
             let is_limited = connect_max != SimDuration::MAX;
             let greet_max = if is_limited { connect_max } else { read_max };
-            return Ok(Driver { connect_max, greet_max, read_max });
+            return Ok(Driver { connect_max, greet_max, read_max, seeks_primary: false });
         }
         if is_postgres {
             let connect_max = connect.unwrap_or(POSTGRES_CONNECT);
@@ -65,12 +70,14 @@ impl Driver {
                 connect_max,
                 greet_max: read_max.min(POSTGRES_GREETING),
                 read_max,
+                seeks_primary: options(url).any(|option| SEEKS_PRIMARY.contains(&option)),
             });
         }
         Ok(Driver {
             connect_max: connect.unwrap_or(SimDuration::MAX).min(login_max),
             greet_max: read_max.min(login_max),
             read_max,
+            seeks_primary: false,
         })
     }
 }
@@ -78,6 +85,11 @@ impl Driver {
 /// Whether an address is one of PostgreSQL's driver.
 pub fn is_postgres(url: &str) -> bool {
     url.starts_with("jdbc:postgresql:")
+}
+
+/// Whether one of the [`options`] has a model.
+pub fn is_read(option: &(&str, &str)) -> bool {
+    TIMEOUTS.contains(&option.0) || SEEKS_PRIMARY.contains(option)
 }
 
 /// What stands behind the `?`.

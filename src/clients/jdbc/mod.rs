@@ -3,7 +3,7 @@
 //! Here: lending, testing and replacing connections; how long each takes and waits.
 //! Never here: what a statement means; what a daemon does when one fails.
 //! Modelled on: HikariCP 2.6 to 4.0 `HikariPool`, `ConcurrentBag`; MariaDB Connector/J with several
-//! addresses (`sequential`).
+//! addresses (`sequential`); pgjdbc `MultiHostChooser`.
 //! Left out: the housekeeper's idle time-out; a connection that has grown old while nobody used it
 //! is replaced when somebody is to get it.
 
@@ -21,7 +21,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use driver::Driver;
-use wire::{MySql, Packet, Statement};
+use wire::{MySql, Packet, Reply, Statement};
 
 /// `aliveBypassWindowMs`: a connection that was used so lately is lent without a test.
 const ALIVE_BYPASS: SimDuration = SimDuration::from_millis(500);
@@ -30,6 +30,8 @@ const VALIDATION: SimDuration = SimDuration::from_secs(5);
 /// `PoolEntryCreator`: slept after the first failure; half as much again after each other one.
 const BACKOFF: SimDuration = SimDuration::from_millis(250);
 const BACKOFF_MAX: SimDuration = SimDuration::from_secs(10);
+/// `hostRecheckSeconds`
+const HOST_RECHECK: SimDuration = SimDuration::from_secs(10);
 
 const LIFETIME: Purpose = Purpose::named("connection-pool/lifetime");
 
@@ -143,6 +145,8 @@ pub struct Pool {
     lent: Vec<InUse>,
     waiting: VecDeque<Waiting>,
     adder: Adder,
+    /// `GlobalHostStatusTracker`: where and when a driver has sought the primary in vain.
+    passed_over: Vec<(usize, Monotonic)>,
     told: VecDeque<Lent>,
     /// How many connections it has made.
     made: u64,
@@ -160,6 +164,7 @@ impl Pool {
             lent: Vec::new(),
             waiting: VecDeque::new(),
             adder: Adder::Rests,
+            passed_over: Vec::new(),
             told: VecDeque::new(),
             made: 0,
         }
@@ -277,11 +282,24 @@ impl Pool {
         let tested = self.waiting.iter().filter(|waiting| waiting.test.is_some()).count();
         let is_full = self.options.size <= self.idle.len() + self.lent.len() + tested;
         if matches!(self.adder, Adder::Rests) && !is_full {
-            self.connect(0, BACKOFF, ctx);
+            self.attempt(BACKOFF, ctx);
         }
     }
 
-    fn connect(&mut self, server: usize, backoff: SimDuration, ctx: &mut Ctx<'_>) {
+    /// Servers that were of no use lately are left out, unless all were.
+    fn attempt(&mut self, backoff: SimDuration, ctx: &mut Ctx<'_>) {
+        let now = ctx.now().monotonic;
+        self.passed_over.retain(|(_, at)| now.since(*at) < HOST_RECHECK);
+        if self.passed_over.len() == self.options.servers.len() {
+            self.passed_over.clear();
+        }
+        self.connect(0, backoff, ctx);
+    }
+
+    fn connect(&mut self, mut server: usize, backoff: SimDuration, ctx: &mut Ctx<'_>) {
+        while self.passed_over.iter().any(|(other, _)| *other == server) {
+            server += 1;
+        }
         let Some((process, port)) = self.options.servers.get(server).copied() else {
             self.adder = Adder::Sleeps { backoff };
             let work = ctx.stretched(self.options.attempt_work);
@@ -296,6 +314,9 @@ impl Pool {
     fn fails_to_connect(&mut self, ctx: &mut Ctx<'_>) {
         if let Adder::Connects { server, backoff, limit, .. } = self.adder {
             ctx.cancel(limit);
+            if self.options.driver.seeks_primary {
+                self.passed_over.push((server, ctx.now().monotonic));
+            }
             self.connect(server + 1, backoff, ctx);
         }
     }
@@ -330,10 +351,18 @@ impl Pool {
                 }
                 ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
                 ConnEvent::Message(slot) => {
-                    ctx.discard(slot);
+                    let packet = ctx.take::<MySql>(slot);
                     ctx.cancel(*limit);
-                    let work = ctx.stretched(self.options.attempt_work);
-                    *limit = ctx.arm(work, login);
+                    if packet == Packet::Handshake && self.options.driver.seeks_primary {
+                        ctx.send::<MySql>(conn, Packet::Query(Statement::Status, 1));
+                        *limit = ctx.arm(self.options.driver.read_max, greeting);
+                    } else if matches!(packet, Packet::Reply(Reply::Status(it)) if !it.writable) {
+                        ctx.close(conn);
+                        self.fails_to_connect(ctx);
+                    } else {
+                        let work = ctx.stretched(self.options.attempt_work);
+                        *limit = ctx.arm(work, login);
+                    }
                 }
                 ConnEvent::Refused
                 | ConnEvent::Unreachable
@@ -418,7 +447,7 @@ impl Pool {
         match kind {
             ADDER => match self.adder {
                 Adder::Sleeps { backoff } => {
-                    self.connect(0, backoff.scaled(3, 2).min(BACKOFF_MAX), ctx);
+                    self.attempt(backoff.scaled(3, 2).min(BACKOFF_MAX), ctx);
                 }
                 Adder::Connects { conn, .. } if tag.arg == LOGGED_IN => self.add(conn, ctx),
                 Adder::Connects { conn, .. } if tag.arg == UNANSWERED => {

@@ -11,7 +11,7 @@ use super::hosts::HostTable;
 use super::resources::{Resources, Set};
 use super::secrets::bare_address;
 use crate::engine::time::SimDuration;
-use crate::systems::hms::api::driver::{Driver, OPTIONS, options};
+use crate::systems::hms::api::driver::{Driver, is_read, options};
 
 pub(super) const METASTORE: &str = "metastore";
 pub(super) const METASTORE_PROXY: &str = "metastore-proxy";
@@ -144,9 +144,15 @@ pub fn read_timeout(url: &str) -> Option<SimDuration> {
 impl Deriver<'_> {
     /// Keeps of the address what the database's driver makes of it.
     fn driver(&mut self, url: &str, place: Place) -> Result<(), Wrong> {
-        Driver::read(url, SimDuration::MAX)
+        let driver = Driver::read(url, SimDuration::MAX)
             .map_err(|why| Wrong::at(place, format!("{CONNECTION_URL}: {}", shortened(&why))))?;
-        let others = options(url).map(|(name, _)| name).filter(|name| !OPTIONS.contains(name));
+        let has_several = servers_of(url).is_some_and(|(_, servers)| 1 < servers.len());
+        if self.cluster.is_postgres && has_several && !driver.seeks_primary {
+            let note = "no targetServerType=primary: Metastores are taken to write to the first of \
+                        these that answers, be it a standby";
+            self.note(place, note);
+        }
+        let others = options(url).filter(|option| !is_read(option)).map(|(name, _)| name);
         let others: Vec<&str> = others.collect();
         if !others.is_empty() {
             let note = format!("{CONNECTION_URL}: no model reads {}", others.join(", "));

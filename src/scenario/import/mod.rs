@@ -352,17 +352,17 @@ impl Importer<'_> {
         let families = [("hadoop", &hadoop), ("hive", &hive)];
         let properties = families.into_iter().zip(files).flat_map(|(rows, keys)| {
             let overruled = keys.overruled.iter();
-            let overruled = overruled.map(|one| (&one.name, &one.value, one.place, false));
-            let heard = keys.set.values().map(|set| (&set.name, &set.value, set.place, true));
+            let overruled = overruled.map(|one| (&one.name, &one.value, one.place, false, None));
+            let heard = keys.set.values().map(|set| (&set.name, &set.value, set.place, true, None));
             overruled.chain(heard).map(move |said| (rows, said))
         });
         let lines = rows.iter().zip(others).flat_map(|(rows, (family, lines))| {
-            let said = lines.iter().map(|line| (&line.key, &line.value, line.place, true));
+            let said = lines.iter().map(|it| (&it.key, &it.value, it.place, true, it.only.clone()));
             said.map(move |said| ((*family, rows), said))
         });
         let mut all: Vec<_> = properties.chain(lines).collect();
         all.sort_by_key(|(_, said)| said.2);
-        let said = all.into_iter().map(|((family, rows), (name, value, place, counts))| {
+        let said = all.into_iter().map(|((family, rows), (name, value, place, counts, only))| {
             let newest = renamed(resources::newest(name, rows), cluster);
             let row = find(rows, &newest).map(|found| found.name);
             let at = self.sources.spot(place, name.chars().count());
@@ -374,6 +374,7 @@ impl Importer<'_> {
                 name: name.clone(),
                 key: row.unwrap_or(newest),
                 family: Some(family),
+                only,
                 aliases: table.aliases_in(&value),
                 value,
                 at,

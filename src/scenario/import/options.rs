@@ -14,13 +14,22 @@ pub(super) struct Line {
     pub(super) place: Place,
     /// Whether the topology took it.
     pub(super) used: bool,
-    /// The role for which alone it holds.
-    pub(super) only: Option<&'static str>,
+    /// Whether YAML has it in quotes.
+    pub(super) is_quoted: bool,
+    /// The role or process for which alone it holds.
+    pub(super) only: Option<String>,
 }
 
 impl Line {
     pub(super) fn new(key: impl Into<String>, value: impl Into<String>, place: Place) -> Line {
-        Line { key: key.into(), value: value.into(), place, used: false, only: None }
+        Line {
+            key: key.into(),
+            value: value.into(),
+            place,
+            used: false,
+            is_quoted: false,
+            only: None,
+        }
     }
 }
 

@@ -28,6 +28,8 @@ const DYNAMIC: [&str; 6] = [
 ];
 const ADDRESS: &str = "postgresql.connect_address";
 const MODE: &str = "synchronous_mode";
+const PRIORITY: &str = "tags.failover_priority";
+const TAGS: [&str; 3] = ["tags.nofailover", PRIORITY, "tags.nosync"];
 const LOCKS: &str = "zookeeper.hosts";
 /// Others that keep the lock, and are taken for ZooKeeper.
 const OTHERS: [&str; 4] = ["etcd", "etcd3", "consul", "kubernetes"];
@@ -58,15 +60,9 @@ pub(super) fn add(
         cluster.note(line.place, &format!("{MODE}: quorum is taken for on, with one standby"));
         line.value = "on".to_string();
     }
-    let is_unheard = |line: &&Line| match line.key.as_str() {
-        "tags.nofailover" | "tags.nosync" => is_on("postgresql", &line.value) == Some(true),
-        key => key == "tags.failover_priority",
-    };
-    for Line { key, place, .. } in lines.iter().filter(is_unheard) {
-        let note = format!("{key} has no model: here this member is chosen like any other");
-        cluster.note(*place, &note);
-    }
-    name_standbys(cluster, lines, table);
+    let processes = processes(cluster, lines, table);
+    keep_tags_apart(cluster, lines, &processes);
+    name_standbys(cluster, lines, &processes);
     if cluster.count(DATABASE) == 1 {
         let note = "one member: give --patroni-yml of each; another one stands in meanwhile";
         cluster.note(first, note);
@@ -96,18 +92,55 @@ pub(super) fn add(
     Ok(())
 }
 
-/// Puts the names of processes for those of members into `synchronous_standby_names`.
-fn name_standbys(cluster: &mut Cluster, lines: &mut [Line], table: &HostTable) {
-    let by_file = |key: &str| {
-        let said = lines.iter().filter(|line| line.key == key);
-        BTreeMap::from_iter(said.map(|line| (line.place.source, line.value.clone())))
-    };
-    let addresses = by_file(ADDRESS);
-    let members = BTreeMap::from_iter(by_file("name").into_iter().filter_map(|(file, name)| {
-        let host = table.name(host_and_port(addresses.get(&file)?).0);
+/// The name of the process that each file describes.
+fn processes(cluster: &Cluster, lines: &[Line], table: &HostTable) -> BTreeMap<usize, String> {
+    let addresses = lines.iter().filter(|line| line.key == ADDRESS);
+    BTreeMap::from_iter(addresses.filter_map(|line| {
+        let host = table.name(host_and_port(&line.value).0);
         let nth = cluster.hosts_of(DATABASE).position(|one| *one == host)?;
-        Some((name, format!("db{}", nth + 1)))
-    }));
+        Some((line.place.source, format!("db{}", nth + 1)))
+    }))
+}
+
+/// Tags hold for the member in whose file they stand.
+fn keep_tags_apart(cluster: &mut Cluster, lines: &mut [Line], processes: &BTreeMap<usize, String>) {
+    for line in lines.iter_mut().filter(|line| TAGS.contains(&&*line.key)) {
+        let own = processes.get(&line.place.source);
+        let own = own.filter(|own| processes.values().filter(|other| other == own).count() == 1);
+        if own.is_none() {
+            let note = format!("{}: left out, since {ADDRESS} names no host of its own", line.key);
+            cluster.note(line.place, &note);
+        }
+        if let Some(value) = tag(line, cluster) {
+            (line.value, line.only) = (value, own.cloned());
+        }
+    }
+}
+
+/// What Python makes of it; none: it is unset.
+fn tag(line: &Line, cluster: &mut Cluster) -> Option<String> {
+    let (key, text) = (&line.key, line.value.to_lowercase());
+    if text.is_empty() || !line.is_quoted && ["~", "null"].contains(&&*text) {
+        return None;
+    }
+    if key == PRIORITY {
+        let number = text.parse::<i32>().inspect_err(|_| {
+            cluster.note(line.place, &format!("{key}: left out, since it is no whole number"));
+        });
+        return Some(number.ok()?.max(0).to_string());
+    }
+    let is_true = line.is_quoted || !["false", "no", "off", "0"].contains(&&*text);
+    if is_true && is_on("postgresql", &text) != Some(true) {
+        cluster.note(line.place, &format!("{key} is on: Patroni takes any text for true"));
+    }
+    Some(is_true.to_string())
+}
+
+/// Puts the names of processes for those of members into `synchronous_standby_names`.
+fn name_standbys(cluster: &mut Cluster, lines: &mut [Line], processes: &BTreeMap<usize, String>) {
+    let named =
+        |line: &Line| Some((line.value.clone(), processes.get(&line.place.source)?.clone()));
+    let members = BTreeMap::from_iter(lines.iter().filter(|it| it.key == "name").filter_map(named));
     for line in lines.iter_mut().filter(|line| line.key.ends_with(".synchronous_standby_names")) {
         let text = line.value.trim().trim_end_matches(')');
         let (count, list) = text.split_once('(').unwrap_or(("1", text));
@@ -123,22 +156,27 @@ fn name_standbys(cluster: &mut Cluster, lines: &mut [Line], table: &HostTable) {
     }
 }
 
-/// Settings under the names by which they are read. What the first member says holds for all.
+/// Settings under the names by which they are read. What the first member says holds for all,
+/// but for its tags.
 pub(super) fn settings(lines: Vec<Line>) -> Vec<Line> {
     let source = |place: Place| place.source;
     let first = lines.first().map(|line| source(line.place));
-    let of_first = lines.into_iter().filter(|line| Some(source(line.place)) == first);
+    let counts = |line: &Line| match TAGS.contains(&&*line.key) {
+        true => line.only.is_some(),
+        false => Some(source(line.place)) == first,
+    };
     let short = |line: Line| {
         let above = ABOVE.iter().position(|above| line.key.starts_with(above)).unwrap_or_default();
         let key = match &line.key[ABOVE[above].len()..] {
             key if ABOVE[above].is_empty() && DYNAMIC.contains(&key) => {
                 format!("(outside bootstrap.dcs) {key}")
             }
+            key if TAGS.contains(&key) => line.key.clone(), // elsewhere they are nobody's
             key => key.to_string(),
         };
         (above, Line { key, ..line })
     };
-    let mut short: Vec<(usize, Line)> = of_first.map(short).collect();
+    let mut short: Vec<(usize, Line)> = lines.into_iter().filter(counts).map(short).collect();
     short.sort_by_key(|(above, _)| *above);
     short.into_iter().map(|(_, line)| line).collect()
 }

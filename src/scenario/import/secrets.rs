@@ -4,7 +4,7 @@
 //! Never here: what a value means.
 //! Modelled on: Hadoop `ConfigRedactor`, `hadoop.security.sensitive-config-keys`.
 
-use crate::systems::hms::api::driver::{OPTIONS, options};
+use crate::systems::hms::api::driver::{is_read, options};
 
 const HIDDEN: &str = "(not shown)";
 /// Parts of the names of keys whose values are secret.
@@ -64,7 +64,7 @@ pub(super) fn bare_address(url: &str) -> String {
     });
     let mut kept = without_user.split(['?', ';']).next().unwrap_or_default().to_string();
     kept.truncate(named(&kept).unwrap_or(kept.len()));
-    for (name, value) in options(url).filter(|(name, _)| OPTIONS.contains(name)) {
+    for (name, value) in options(url).filter(is_read) {
         let mark = if kept.contains('?') { '&' } else { '?' };
         kept.push_str(&format!("{mark}{name}={value}"));
     }

@@ -175,7 +175,7 @@ impl Stack {
                         is promoted";
             cluster.note(place, note);
             // Where there is none, each client is its own.
-            let only = (cluster.count(METASTORE) != 0).then_some(METASTORE);
+            let only = (cluster.count(METASTORE) != 0).then(|| METASTORE.to_string());
             self.derived.push(Line {
                 only,
                 ..Line::new("hadr.metastore.databases", named.join(","), place)
@@ -271,7 +271,7 @@ impl Stack {
             for line in said.values() {
                 match balancers.iter().all(|(_, other)| says(other, line)) {
                     true => lines.extend((nth == 0).then(|| line.clone())),
-                    false => lines.push(Line { only: Some(proxy), ..line.clone() }),
+                    false => lines.push(Line { only: Some(proxy.to_string()), ..line.clone() }),
                 }
             }
         }

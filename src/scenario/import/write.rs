@@ -52,8 +52,8 @@ impl Keys {
     }
 
     pub(super) fn add_line(&mut self, name: String, value: String, line: &Line) {
-        match line.only {
-            Some(role) => self.add_for(role.to_string(), name, value, line.place),
+        match &line.only {
+            Some(whom) => self.add_for(whom.clone(), name, value, line.place),
             None => self.add(name, value, line.place),
         }
     }

@@ -6,7 +6,7 @@
 
 use std::str::Chars;
 
-use saphyr_parser::{Event, Marker, Parser};
+use saphyr_parser::{Event, Marker, Parser, ScalarStyle};
 
 use super::super::complaint::{Place, Wrong, shortened};
 use super::options::Line;
@@ -82,7 +82,7 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
                     Wrong::at(at, "a value that stands elsewhere (`*`)").hint("write it out")
                 );
             }
-            Event::Scalar(value, ..) => match levels.last_mut() {
+            Event::Scalar(value, style, ..) => match levels.last_mut() {
                 Some(names @ Level::Names) => *names = Level::Value(value.into_owned()),
                 _ => {
                     let names = levels.iter().filter_map(|level| match level {
@@ -94,7 +94,8 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
                         let claim = format!("its names have more than {NAME_BYTES_MAX} bytes");
                         return Err(Wrong::at(at, claim));
                     }
-                    found.push(Line::new(name, value, at));
+                    let is_quoted = style != ScalarStyle::Plain;
+                    found.push(Line { is_quoted, ..Line::new(name, value, at) });
                     over(&mut levels);
                 }
             },

@@ -129,6 +129,31 @@ pub mod patroni {
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }
+        /// Of one member: as a copy it never asks for the lock.
+        TAGS_NOFAILOVER: bool {
+            name: "tags.nofailover",
+            unit: Plain,
+            stock: &[(POSTGRESQL_17, false)],
+            sweep: (false, true),
+            mechanism: "rdbms/patroni",
+        }
+        /// Of one member: among copies with the same log the highest leads. 0 is `tags.nofailover`,
+        /// unless that is set to false.
+        TAGS_FAILOVER_PRIORITY: u64 {
+            name: "tags.failover_priority",
+            unit: Plain,
+            stock: &[(POSTGRESQL_17, 1)],
+            sweep: (0, 2),
+            mechanism: "rdbms/patroni",
+        }
+        /// Of one member: it is never the standby of `synchronous_mode`, and so not promoted there.
+        TAGS_NOSYNC: bool {
+            name: "tags.nosync",
+            unit: Plain,
+            stock: &[(POSTGRESQL_17, false)],
+            sweep: (false, true),
+            mechanism: "rdbms/patroni",
+        }
         /// With `required`, a watchdog ends a leader whose server hangs; `automatic` has no device.
         WATCHDOG_MODE: &'static str {
             name: "watchdog.mode",

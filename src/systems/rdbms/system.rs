@@ -450,8 +450,8 @@ fn patroni(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let servers = || build.population.of_role(DATABASE);
     let own = servers().find(|server| placed.name == format!("patroni-{}", server.name));
     let own = own.ok_or_else(|| format!("{} stands beside no server", placed.name))?.process;
-    let servers = servers().map(|server| server.process).collect();
-    let options = PatroniOptions::read(&placed.config, own, servers, zookeeper, rules(build));
+    let servers = Vec::from_iter(servers());
+    let options = PatroniOptions::read(&placed.config, own, &servers, zookeeper, rules(build));
     Ok(Box::new(Patroni::new(options)))
 }
 

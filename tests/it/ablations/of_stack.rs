@@ -80,6 +80,14 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         test: "the_best_copy_asks_for_the_lock_unless_it_lags_or_was_not_synchronous",
     },
     Ablation {
+        of: "rdbms: Patroni: tags",
+        dropped: "commits may wait for a copy with `nosync`",
+        file: "src/protocols/rdbms/patroni.rs",
+        at: "let fit = streaming.filter(«|(_, tags)| !tags.nosync»);",
+        instead: "|_| true",
+        test: "the_successor_is_that_of_a_real_patroni",
+    },
+    Ablation {
         of: "hms: connection pool",
         dropped: "no thread has a connection of its own",
         file: "src/clients/jdbc/mod.rs",
@@ -91,7 +99,7 @@ pub(super) const ABLATIONS: &[Ablation] = &[
         of: "hms: connection pool",
         dropped: "a pool asks every quarter of a second",
         file: "src/clients/jdbc/mod.rs",
-        at: "self.connect(0, «backoff.scaled(3, 2).min(BACKOFF_MAX)», ctx);",
+        at: "self.attempt(«backoff.scaled(3, 2).min(BACKOFF_MAX)», ctx);",
         instead: "backoff",
         test: "a_pool_asks_less_and_less_often_and_who_waits_gives_up_after_30_seconds",
     },

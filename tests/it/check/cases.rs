@@ -24,6 +24,7 @@ const STACK: &str = "scenarios/cases/impala/base.toml";
 pub(super) const METASTORES: &str = "scenarios/cases/metastore/base.toml";
 pub(super) const BALANCED: &str = "scenarios/architectures/hms/hms-load-balanced.toml";
 pub(super) const PATIENT: &str = "config.hive.metastore.client.socket.timeout=1800s";
+const POSTGRES: &str = "scenarios/cases/postgresql/base.toml";
 const THREE_CITIES: &str = "scenarios/architectures/sites/three-city-five-centre.toml";
 const METRO: &str = "scenarios/architectures/sites/metro-active-active-remote-warm.toml";
 const WARM: &str = "scenarios/architectures/sites/warm-standby.toml";
@@ -211,6 +212,21 @@ pub(super) const CASES: &[(&str, Case)] = &[
     ),
     ("stock/standby-behind", Set("scenarios/architectures/sites/warm-standby.toml", &[])),
     ("statements/replicas-are-no-backup", Set(METASTORES, &[])),
+    (
+        "statements/nobody-to-promote",
+        Set(
+            POSTGRES,
+            &[
+                "config.patroni.synchronous_mode=true",
+                "override.db2.tags.nosync=true",
+                "override.db3.tags.failover_priority=0",
+            ],
+        ),
+    ),
+    (
+        "statements/successor-not-in-address",
+        Set(POSTGRES, &["config.hive.hadr.metastore.databases=db1,db2"]),
+    ),
     ("statements/one-statestored", Set(STACK, &[])),
     (
         "statements/even-group",

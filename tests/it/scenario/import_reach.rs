@@ -54,6 +54,29 @@ fn a_driver_finds_no_member_that_its_address_leaves_out() {
 }
 
 #[test]
+fn a_driver_passes_a_standby_over_only_if_it_is_told_to() {
+    let standby = format!("{}\ntags: {{ nofailover: true }}", MEMBERS[0].1);
+    for (option, is_served) in [("", false), ("?targetServerType=primary", true)] {
+        let site = hive("m:9083", &format!("postgresql://pg1,pg2/hive{option}"));
+        let (_, toml) = imported(&[("1.yml", &standby), MEMBERS[1], ("hive-site.xml", &site)]);
+        assert_eq!(toml.contains("be it a standby"), !is_served, "{toml}");
+        let folder = Folder::new();
+        let load = "--set=workload=[{ service = 'hms-ddl', clients = 1, pace = '2s' }]";
+        let (text, _, status) = outcome(&["run", &folder.file("a.toml", &toml), load]);
+        assert_eq!((status == 0, text.contains("never served")), (is_served, !is_served), "{text}");
+    }
+}
+
+#[test]
+fn a_tag_that_bars_a_copy_is_shown_in_its_own_file() {
+    let folder = Folder::new();
+    let [one, two] = MEMBERS
+        .map(|(name, text)| folder.file(name, &format!("{text}\ntags: {{ nofailover: true }}")));
+    let (text, ..) = outcome(&["check", "--patroni-yml", &one, "--patroni-yml", &two]);
+    assert!(text.contains("2.yml:3: tags.nofailover") && text.contains("on pg2"), "{text}");
+}
+
+#[test]
 fn a_port_tells_a_balancer_from_the_server_beside_it_and_one_pool_from_another() {
     let pools = "listen ro\nbind :3307\nserver r r:3306\n\
                  frontend in\nbind *:5000\ndefault_backend rw\nbackend rw\nserver w w:3306\n\
@@ -87,7 +110,10 @@ fn nothing_is_mended_or_passed_over_without_a_word() {
         (&[MEMBERS[0], MEMBERS[1], ("hive-site.xml", &local)][..], "databases\" = \"db1\""),
         (&[("haproxy.cfg", spare)], "`backend dr` has other servers"),
         (&[MEMBERS[0], ("haproxy.cfg", dialogue)], "is taken to find the primary"),
-        (&[MEMBERS[0], ("2.yml", &tagged)], "tags.nofailover has no model"),
+        (&[MEMBERS[0], ("2.yml", &tagged)], "[override.db2]\n\"tags.nofailover\" = true"),
+        (&[MEMBERS[1], ("1.yml", &tagged)], "tags.nofailover: left out"),
+        (&[MEMBERS[0], ("2.yml", &second("tags: { nosync: 'false' }"))], "nosync\" = true"),
+        (&[MEMBERS[0], ("2.yml", &second("tags: { failover_priority: -1 }"))], "priority\" = 0"),
         (&[("1.yml", &names), ("2.yml", MEMBERS[0].1)], "1 (db2)"),
         (&[("1.yml", &names)], "1 (*)"),
         (&[MEMBERS[0], ("haproxy.cfg", "listen pg\nserver a pg1:5432")], "no `option httpchk`"),

@@ -7,24 +7,24 @@
 //! Left out: its REST interface (servers are asked themselves), `primary_start_timeout`. A watchdog
 //! kills the server and gives the lock up; upstream it resets the host, whose session expires.
 
+mod options;
+
 use std::sync::Arc;
 
+pub(super) use self::options::PatroniOptions;
 use super::api::{MYSQL_PORT, MySql, Names, Packet, Reply, Statement};
-use super::postgres_keys::patroni as keys;
 use super::system::{DEMOTES, LOCKED};
 use crate::clients::zookeeper::wire::{
     WatchKind, ZkAnswer, ZkError, ZkResult, ZnodeData, ZnodeMode, ZnodePath,
 };
-use crate::clients::zookeeper::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
+use crate::clients::zookeeper::{RequestId, ZkClientLib, ZkEvent};
 use crate::collections::{OrdMap, OrdSet};
-use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent, Input, Port, Process, Tag, Timer};
+use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::Fact;
-use crate::protocols::rdbms::patroni::{Act, Seen, Server, SyncState, decide};
-use crate::protocols::rdbms::rules::Rules;
+use crate::protocols::rdbms::patroni::{Act, Seen, Server, SyncState, decide, pick_standby};
 use crate::protocols::rdbms::standbys::Standby;
 
 const ROUND: u32 = 1;
@@ -41,75 +41,12 @@ const RETRY_PAUSE: SimDuration = SimDuration::from_millis(500);
 const STATUS_MAX: SimDuration = SimDuration::from_secs(2);
 /// How long a standby gets to become synchronous before the key names it.
 const SYNC_PAUSE: SimDuration = SimDuration::from_secs(2);
-/// `_kazoo_connect`: a store that is silent for so much less than a round is left.
-const ROUND_MARGIN: SimDuration = SimDuration::from_secs(2);
-/// `watchdog.safety_margin`
-const SAFETY_MARGIN: SimDuration = SimDuration::from_secs(5);
-/// Log of a transaction: a lag in bytes is so many of them.
-const TRANSACTION_BYTES: u64 = 1_000;
 
 /// `scope`: where a cluster's keys are.
 const PARENTS: [&str; 2] = ["/service", "/service/database"];
 const LEADER: &str = "/service/database/leader";
 const SYNC: &str = "/service/database/sync";
 const STATUS: &str = "/service/database/status";
-
-/// What a controller is made with.
-#[derive(Clone, Debug)]
-pub(super) struct PatroniOptions {
-    own: ProcessId,
-    servers: Vec<ProcessId>,
-    zookeeper: ZkOptions,
-    loop_wait: SimDuration,
-    retry_timeout: SimDuration,
-    lag_max: u64,
-    /// `synchronous_mode`, and whether it is strict.
-    sync: Option<bool>,
-    /// How long a leader's server may hang; none: for ever.
-    hang_max: Option<SimDuration>,
-    rules: Rules,
-}
-
-impl PatroniOptions {
-    pub(super) fn read(
-        config: &Config,
-        own: ProcessId,
-        servers: Vec<ProcessId>,
-        zookeeper: Vec<(ProcessId, Port)>,
-        rules: Rules,
-    ) -> PatroniOptions {
-        let [ttl, loop_wait, retry_timeout] =
-            adjusted([keys::TTL, keys::LOOP_WAIT, keys::RETRY_TIMEOUT].map(|key| config.get(key)));
-        let strict = config.get(keys::SYNCHRONOUS_MODE_STRICT);
-        PatroniOptions {
-            own,
-            servers,
-            zookeeper: ZkOptions {
-                servers: zookeeper,
-                session_timeout: ttl,
-                silence_max: Some(loop_wait.saturating_sub(ROUND_MARGIN).max(ROUND_MARGIN)),
-                base_kind: ZOOKEEPER,
-            },
-            loop_wait,
-            retry_timeout,
-            lag_max: config.get(keys::MAXIMUM_LAG_ON_FAILOVER) / TRANSACTION_BYTES,
-            sync: config.get(keys::SYNCHRONOUS_MODE).then_some(strict),
-            hang_max: (config.get(keys::WATCHDOG_MODE) == "required")
-                .then(|| ttl.saturating_sub(SAFETY_MARGIN)),
-            rules,
-        }
-    }
-}
-
-/// `Config._validate_and_adjust_timeouts`: a round and two tries fit into the lock's life.
-fn adjusted([ttl, loop_wait, retry]: [SimDuration; 3]) -> [SimDuration; 3] {
-    let [second, retry_min, ttl_min] = [1, 3, 20].map(SimDuration::from_secs);
-    let (ttl, retry) = (ttl.max(ttl_min), retry.max(retry_min));
-    if ttl < second + retry.times(2) {
-        return [ttl, second, SimDuration::from_secs((ttl.as_millis() / 1_000 - 1) / 2)];
-    }
-    [ttl, loop_wait.clamp(second, ttl.saturating_sub(retry.times(2))), retry]
-}
 
 /// What it waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -144,6 +81,8 @@ pub(super) struct Patroni {
     copies: Option<ProcessId>,
     streaming: Vec<Standby>,
     leader: Option<Standby>,
+    /// Whom it last saw with the lock.
+    former: Option<Standby>,
     sync: SyncState,
     last: u64,
     /// Whom it has told its server to wait for.
@@ -186,6 +125,7 @@ impl Patroni {
             copies: None,
             streaming: Vec::new(),
             leader: None,
+            former: None,
             sync: SyncState::default(),
             last: 0,
             wanted: None,
@@ -204,7 +144,7 @@ impl Patroni {
         }
         ctx.cancel(self.next);
         (self.began, self.woken) = (ctx.now().monotonic, false);
-        for server in self.options.servers.clone() {
+        for &(server, _) in &self.options.servers {
             let dial = || (ctx.connect::<MySql>(server, MYSQL_PORT), false);
             self.links.entry(server).or_insert_with(dial);
         }
@@ -250,6 +190,7 @@ impl Patroni {
         let word = found.map_or(0, |(word, _)| word);
         if key == LEADER {
             self.leader = found.and_then(|(word, _)| u32::try_from(word).ok());
+            self.former = self.leader.or(self.former);
             let is_mine = self.leader == Some(self.me());
             if is_mine && found.is_some_and(|(_, owner)| owner != self.zk.session()) {
                 // The lock of an earlier session of its own.
@@ -296,17 +237,12 @@ impl Patroni {
         let (own, rules) = (self.options.own, self.options.rules);
         let others = self.servers.iter().filter(|(server, _)| **server != own);
         let sync = self.options.sync.filter(|_| rules.asks_who_has_all).map(|_| self.sync);
-        // `is_healthiest_node`: nobody gives way to a copy that may not lead.
-        let named =
-            sync.filter(|sync| sync.leader.is_some()).map(|sync| [sync.leader, sync.standby]);
-        let others = others.filter(|(process, server)| {
-            server.writable || named.is_none_or(|named| named.contains(&Some(process.0)))
-        });
         let seen = Seen {
             me: self.me(),
             leader: self.leader,
             own: self.servers.get(&own).copied(),
-            others: others.map(|(_, server)| *server).collect(),
+            others: others.map(|(process, server)| (process.0, *server)).collect(),
+            former: self.former,
             last: self.last,
             sync,
         };
@@ -333,8 +269,8 @@ impl Patroni {
             }
             Act::Promote => return self.promote(ctx),
             Act::Release => self.give_lock_up(ctx),
-            // Who has no data yet needs a leader to copy it from; the first server makes its own.
-            Act::Race if self.options.servers.first() != Some(&own) && has_nothing => {}
+            // Who has no data yet needs a leader to copy it from.
+            Act::Race if has_nothing && !self.options.bootstraps() => {}
             Act::Race => {
                 let (path, mode) = (ZnodePath::from(LEADER), ZnodeMode::EPHEMERAL);
                 let id = self.zk.create(&path, data(self.me().into()), mode, ctx);
@@ -394,8 +330,8 @@ impl Patroni {
 
     /// One standby is waited for; if it is gone, another one, or nobody.
     fn look_after_standby(&mut self, ctx: &mut Ctx<'_>) {
-        let stays = self.wanted.filter(|wanted| self.streaming.contains(wanted));
-        let picked = stays.or_else(|| self.streaming.first().copied());
+        let tagged = |copy: &Standby| (*copy, self.options.tags_of(ProcessId(*copy)));
+        let picked = pick_standby(self.streaming.iter().map(tagged), self.wanted);
         if picked != self.wanted || picked != self.sync.standby {
             return self.release(picked, ctx);
         }
@@ -494,8 +430,8 @@ impl Patroni {
                         self.name_standby(&status.ready, ctx);
                     }
                     let (writable, received) = (status.writable, status.received);
-                    let diverged = status.diverged;
-                    self.servers.insert(server, Server { writable, received, diverged });
+                    let (diverged, tags) = (status.diverged, self.options.tags_of(server));
+                    self.servers.insert(server, Server { writable, received, diverged, tags });
                     self.awaited.remove(&server);
                     self.act_if_answered(ctx);
                 }
@@ -574,21 +510,6 @@ impl Process for Patroni {
             SERVERS_OVER => "patroni status time-out",
             NAMED => "patroni synchronous standby",
             _ => self.zk.tag_name(tag).unwrap_or("timer"),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn timers_that_do_not_fit_into_the_lock_are_shortened() {
-        let spans = |secs: [u64; 3]| secs.map(SimDuration::from_secs);
-        for (said, taken) in
-            [([30, 10, 10], [30, 10, 10]), ([25, 10, 10], [25, 5, 10]), ([10, 10, 10], [20, 1, 9])]
-        {
-            assert_eq!(adjusted(spans(said)), spans(taken));
         }
     }
 }

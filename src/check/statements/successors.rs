@@ -1,0 +1,171 @@
+//! Successors: copies of a database that are of no use on the day.
+//!
+//! Here: rules over who may be promoted, and whether the Metastores would find it.
+//! Never here: what a promotion loses (`databases`).
+//! Modelled on: Patroni 4 `tags.py`; addresses with several hosts in pgjdbc and Connector/J.
+
+use super::DATABASE_URL;
+use super::databases::{promotion, replicated};
+use crate::check::design::{Design, Origin};
+use crate::check::drill::{Drill, Load, Shows, fault, quoted};
+use crate::check::finding::{Finding, Rule, Severity};
+use crate::scenario::model::Placed;
+use crate::scenario::said::Reads;
+
+pub(super) const ALL_BARRED: Rule = Rule {
+    id: "statements/nobody-to-promote",
+    severity: Severity::Warning,
+    title: "tags bar every copy of the database from taking over",
+    because: "Patroni promotes no member with nofailover or a failover_priority of 0, and in \
+              synchronous_mode none with nosync",
+};
+pub(super) const LEFT_OUT: Rule = Rule {
+    id: "statements/successor-not-in-address",
+    severity: Severity::Warning,
+    title: "a database may take over that the Metastores do not know",
+    because: "a driver tries the hosts of javax.jdo.option.ConnectionURL, whoever is promoted",
+};
+
+const NOFAILOVER: &str = "tags.nofailover";
+const SEEKS_PRIMARY: &str = "targetServerType=primary";
+const NOSYNC: &str = "tags.nosync";
+/// Those of the JDBC address, as an import has found them; empty: all.
+const CALLED: &str = "hadr.metastore.databases";
+
+pub(super) fn has_patroni(server: &Placed) -> bool {
+    server.built_by == "postgresql"
+}
+
+/// The tag by which a server never leads.
+fn nofailover(design: &Design<'_>, server: &Placed) -> Option<Reads> {
+    let said = has_patroni(server).then(|| design.reads(server, NOFAILOVER))?;
+    match said.stock {
+        true => Some(design.reads(server, "tags.failover_priority")).filter(|it| it.text == "0"),
+        false => Some(said).filter(|it| it.text == "true"),
+    }
+}
+
+/// The tag by which a copy is never promoted.
+fn bar(design: &Design<'_>, copy: &Placed) -> Option<Reads> {
+    let on =
+        |key| has_patroni(copy).then(|| design.reads(copy, key)).filter(|it| it.text == "true");
+    nofailover(design, copy).or_else(|| on("synchronous_mode").and(on(NOSYNC)))
+}
+
+/// The primary with which a run begins, and its copies, where there is one database.
+pub(super) fn members<'a>(design: &Design<'a>) -> Option<(&'a Placed, Vec<&'a Placed>)> {
+    let [(_, mut servers)] = design.groups("database").try_into().ok()?;
+    let first = servers.iter().position(|server| nofailover(design, server).is_none());
+    Some((servers.remove(first.unwrap_or(0)), servers))
+}
+
+/// The databases of the JDBC address; without Metastores each client is its own.
+fn called(design: &Design<'_>) -> Option<Reads> {
+    let readers = design.of_role("metastore").chain(design.of_role("hms-client"));
+    readers.map(|one| design.reads(one, CALLED)).min_by_key(|reads| reads.text.is_empty())
+}
+
+fn is_in(called: &Reads, server: &Placed) -> bool {
+    called.text.is_empty() || called.text.split(',').any(|name| name.trim() == server.name)
+}
+
+/// Whether a successor may lack a standby that its commits wait for: then no advice helps.
+pub(super) fn may_wait_for_ever(design: &Design<'_>, server: &Placed) -> bool {
+    let reads = |key| design.reads(server, key).text;
+    has_patroni(server)
+        && match reads("synchronous_mode") == "true" {
+            true => {
+                reads("synchronous_mode_strict") == "true" && design.of_role("database").count() < 3
+            }
+            false => !reads("synchronous_standby_names").is_empty(),
+        }
+}
+
+/// Its host lives, so that nobody's time-out decides. With the advice Metastores find who follows.
+fn patroni_lost(design: &Design<'_>, primary: &Placed, mut advice: Vec<String>) -> Option<Drill> {
+    if !is_in(&called(design)?, primary) || may_wait_for_ever(design, primary) {
+        return None;
+    }
+    let url = quoted(&format!("jdbc:postgresql://DATABASES/hive?{SEEKS_PRIMARY}"));
+    let url = format!("config.hive.{DATABASE_URL}={url}");
+    advice.extend([calls_all(), url]);
+    let killed = ["patroni@primary-database", "primary-database"];
+    let faults = killed.map(|whom| fault("kill", whom, "10s", "never"));
+    let injury = "the primary database and its Patroni are killed";
+    Some(Drill::new(injury, Load::Tables, &faults, Shows::Outage).advice(advice))
+}
+
+fn calls_all() -> String {
+    format!("config.hive.{CALLED}=\"\"")
+}
+
+pub(super) fn all_barred(design: &Design<'_>) -> Option<Finding> {
+    let (primary, copies) = members(design)?;
+    let bars: Vec<Reads> = copies.iter().map(|copy| bar(design, copy)).collect::<Option<_>>()?;
+    let (copy, tag) = (copies.first()?, bars.first()?);
+    if design.origin != Origin::Scenario && design.host(primary) == "database-replica" {
+        return None; // it stands in for all members whose files are unknown
+    }
+    let own = design.all_of(&tag.name).find(|said| said.only.as_ref() == Some(&copy.name));
+    let finding = Finding::about(&ALL_BARRED, own.or_else(|| design.written(tag))).says(
+        format!(
+            "If these are all members, nobody takes over when {} is lost: every Metastore fails \
+             until a person acts.",
+            design.host(primary)
+        ),
+        format!("{NOFAILOVER} = false and {NOSYNC} = false, on {}", design.host(copy)),
+    );
+    // In a run that begins with the change, these two may have each other's parts.
+    let free = |one: &Placed| [NOFAILOVER, NOSYNC].map(|tag| tagged(one, tag, false));
+    let drill = patroni_lost(design, primary, [free(copy), free(primary)].concat());
+    Some(Finding { drill, ..finding })
+}
+
+fn tagged(member: &Placed, tag: &str, is_on: bool) -> String {
+    format!("override.{}.{tag}={is_on}", member.name)
+}
+
+pub(super) fn left_out(design: &Design<'_>) -> Option<Finding> {
+    let (called, (primary, mut copies)) = (called(design)?, members(design)?);
+    copies.retain(|copy| bar(design, copy).is_none());
+    let (known, unknown): (Vec<_>, Vec<_>) =
+        [primary].into_iter().chain(copies).partition(|one| is_in(&called, one));
+    let successor = unknown.first()?;
+    let hosts = Vec::from_iter(unknown.iter().map(|one| design.host(one))).join(" or ");
+    let finds_primary = match has_patroni(primary) {
+        true => SEEKS_PRIMARY,
+        false => "options by which your driver writes to another than the first",
+    };
+    let said = design.first_of(&[DATABASE_URL]).or_else(|| design.written(&called));
+    let finding = Finding::about(&LEFT_OUT, said).says(
+        format!(
+            "While {hosts} is the primary, the database is well and every Metastore fails, unless \
+             a name in this address follows the primary."
+        ),
+        format!("a balancer in {DATABASE_URL}; or all servers, and {finds_primary}"),
+    );
+    let drill = if has_patroni(primary) {
+        let losers = known.iter().skip(1).map(|copy| tagged(copy, NOFAILOVER, true));
+        patroni_lost(design, primary, Vec::new()).map(|drill| losers.fold(drill, Drill::set))
+    } else {
+        // Further ones that are known would hold the driver, which takes the first that answers.
+        (known.len() == 1 && is_in(&called, primary)).then(|| {
+            let is_by_hand = replicated(design).any(|one| one.name == successor.name);
+            let mut faults = Vec::from_iter(is_by_hand.then(|| promotion(successor, "11s")));
+            faults.push(fault("kill", &primary.name, "10s", "never"));
+            let injury = "the primary database is killed, and another takes over";
+            Drill::new(injury, Load::Tables, &faults, Shows::Outage).advice(vec![calls_all()])
+        })
+    };
+    Some(Finding { drill, ..finding })
+}
+
+/// Other drills with tables count on a database that is promoted, and found.
+pub(in crate::check) fn drop_drills_without_successor(design: &Design<'_>, all: &mut [Finding]) {
+    let is_own = |one: &Finding| [&ALL_BARRED, &LEFT_OUT].contains(&one.rule);
+    if all.iter().any(is_own) || called(design).is_some_and(|called| !called.text.is_empty()) {
+        for finding in all.iter_mut().filter(|one| !is_own(one)) {
+            finding.drill.take_if(|drill| drill.service == "hms-ddl");
+        }
+    }
+}

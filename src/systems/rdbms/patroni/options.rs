@@ -1,0 +1,118 @@
+//! Options: what a Patroni controller reads before it starts.
+//!
+//! Here: timers as Patroni adjusts them, the tags of all members.
+//! Never here: a round.
+//! Modelled on: Patroni 4 `config.py`, `tags.py`.
+//! Left out: members' keys in the store. Each knows the tags with which the others were set up.
+
+use super::ZOOKEEPER;
+use crate::clients::zookeeper::ZkOptions;
+use crate::engine::config::Config;
+use crate::engine::id::ProcessId;
+use crate::engine::process::Port;
+use crate::engine::time::SimDuration;
+use crate::protocols::rdbms::patroni::Tags;
+use crate::protocols::rdbms::rules::Rules;
+use crate::systems::Placed;
+use crate::systems::rdbms::postgres_keys::patroni as keys;
+
+/// `_kazoo_connect`: a store that is silent for so much less than a round is left.
+const ROUND_MARGIN: SimDuration = SimDuration::from_secs(2);
+/// `watchdog.safety_margin`
+const SAFETY_MARGIN: SimDuration = SimDuration::from_secs(5);
+/// Log of a transaction: a lag in bytes is so many of them.
+const TRANSACTION_BYTES: u64 = 1_000;
+
+/// What a controller is made with.
+#[derive(Clone, Debug)]
+pub(in crate::systems::rdbms) struct PatroniOptions {
+    pub(super) own: ProcessId,
+    pub(super) servers: Vec<(ProcessId, Tags)>,
+    pub(super) zookeeper: ZkOptions,
+    pub(super) loop_wait: SimDuration,
+    pub(super) retry_timeout: SimDuration,
+    pub(super) lag_max: u64,
+    /// `synchronous_mode`, and whether it is strict.
+    pub(super) sync: Option<bool>,
+    /// How long a leader's server may hang; none: for ever.
+    pub(super) hang_max: Option<SimDuration>,
+    pub(super) rules: Rules,
+}
+
+impl PatroniOptions {
+    pub(in crate::systems::rdbms) fn read(
+        config: &Config,
+        own: ProcessId,
+        servers: &[&Placed],
+        zookeeper: Vec<(ProcessId, Port)>,
+        rules: Rules,
+    ) -> PatroniOptions {
+        let [ttl, loop_wait, retry_timeout] =
+            adjusted([keys::TTL, keys::LOOP_WAIT, keys::RETRY_TIMEOUT].map(|key| config.get(key)));
+        let strict = config.get(keys::SYNCHRONOUS_MODE_STRICT);
+        let tagged = |one: &Placed| tags(if one.process == own { config } else { &one.config });
+        PatroniOptions {
+            own,
+            servers: servers.iter().map(|server| (server.process, tagged(server))).collect(),
+            zookeeper: ZkOptions {
+                servers: zookeeper,
+                session_timeout: ttl,
+                silence_max: Some(loop_wait.saturating_sub(ROUND_MARGIN).max(ROUND_MARGIN)),
+                base_kind: ZOOKEEPER,
+            },
+            loop_wait,
+            retry_timeout,
+            lag_max: config.get(keys::MAXIMUM_LAG_ON_FAILOVER) / TRANSACTION_BYTES,
+            sync: config.get(keys::SYNCHRONOUS_MODE).then_some(strict),
+            hang_max: (config.get(keys::WATCHDOG_MODE) == "required")
+                .then(|| ttl.saturating_sub(SAFETY_MARGIN)),
+            rules,
+        }
+    }
+
+    /// Those of a member.
+    pub(super) fn tags_of(&self, server: ProcessId) -> Tags {
+        self.servers.iter().find(|(one, _)| *one == server).map_or(Tags::NONE, |(_, tags)| *tags)
+    }
+
+    /// Whether its server makes the cluster's first data. If none may lead, their tags came later.
+    pub(super) fn bootstraps(&self) -> bool {
+        let first = self.servers.iter().min_by_key(|(_, tags)| tags.nofailover);
+        first.is_some_and(|(server, _)| *server == self.own)
+    }
+}
+
+fn tags(config: &Config) -> Tags {
+    let failover_priority = config.get(keys::TAGS_FAILOVER_PRIORITY);
+    let is_unsaid = config.written(keys::TAGS_NOFAILOVER.name).is_none();
+    Tags {
+        nofailover: config.get(keys::TAGS_NOFAILOVER) || is_unsaid && failover_priority == 0,
+        failover_priority,
+        nosync: config.get(keys::TAGS_NOSYNC),
+    }
+}
+
+/// `Config._validate_and_adjust_timeouts`: a round and two tries fit into the lock's life.
+fn adjusted([ttl, loop_wait, retry]: [SimDuration; 3]) -> [SimDuration; 3] {
+    let [second, retry_min, ttl_min] = [1, 3, 20].map(SimDuration::from_secs);
+    let (ttl, retry) = (ttl.max(ttl_min), retry.max(retry_min));
+    if ttl < second + retry.times(2) {
+        return [ttl, second, SimDuration::from_secs((ttl.as_millis() / 1_000 - 1) / 2)];
+    }
+    [ttl, loop_wait.clamp(second, ttl.saturating_sub(retry.times(2))), retry]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn timers_that_do_not_fit_into_the_lock_are_shortened() {
+        let spans = |secs: [u64; 3]| secs.map(SimDuration::from_secs);
+        for (said, taken) in
+            [([30, 10, 10], [30, 10, 10]), ([25, 10, 10], [25, 5, 10]), ([10, 10, 10], [20, 1, 9])]
+        {
+            assert_eq!(adjusted(spans(said)), spans(taken));
+        }
+    }
+}
