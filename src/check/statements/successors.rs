@@ -163,7 +163,9 @@ pub(super) fn left_out(design: &Design<'_>) -> Option<Finding> {
 /// Other drills with tables count on a database that is promoted, and found.
 pub(in crate::check) fn drop_drills_without_successor(design: &Design<'_>, all: &mut [Finding]) {
     let is_own = |one: &Finding| [&ALL_BARRED, &LEFT_OUT].contains(&one.rule);
-    if all.iter().any(is_own) || called(design).is_some_and(|called| !called.text.is_empty()) {
+    let copies = members(design).map(|(_, copies)| copies).unwrap_or_default();
+    let are_barred = !copies.is_empty() && copies.iter().all(|copy| bar(design, copy).is_some());
+    if are_barred || called(design).is_some_and(|called| !called.text.is_empty()) {
         for finding in all.iter_mut().filter(|one| !is_own(one)) {
             finding.drill.take_if(|drill| drill.service == "hms-ddl");
         }

@@ -12,7 +12,10 @@ use crate::engine::note::Note;
 use crate::engine::process::{Input, Process};
 use crate::engine::world::{HostOptions, ProcessOptions, World};
 
+/// Where a server takes connections, and never greets.
+const MUTE: Port = Port(2);
 const LENT: u16 = 7;
+const ASKED: u16 = 8;
 
 /// Accepts connections after so many seconds.
 #[derive(Clone)]
@@ -22,11 +25,18 @@ impl Process for Server {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
+                ctx.listen::<MySql>(MUTE);
                 ctx.arm(SimDuration::from_secs(self.0), Tag::new(0));
             }
             Input::Timer(_) => ctx.listen::<MySql>(Port(1)),
-            Input::Connection(conn, ConnEvent::Accepted { .. }) => {
+            Input::Connection(conn, ConnEvent::Accepted { port, .. }) if port != MUTE => {
                 ctx.send::<MySql>(conn, Packet::Handshake);
+            }
+            Input::Connection(conn, ConnEvent::Message(slot)) => {
+                if let Packet::Query(Statement::Status, _) = ctx.take::<MySql>(slot) {
+                    ctx.send::<MySql>(conn, Packet::Reply(Reply::Done));
+                    ctx.note(Note { kind: ASKED, fields: [0; 5] });
+                }
             }
             _ => {}
         }
@@ -110,6 +120,24 @@ fn a_pool_asks_less_and_less_often_and_who_waits_gives_up_after_30_seconds() {
     assert_eq!(served(9), (true, 123));
     assert_eq!(served(13), (true, 187));
     assert_eq!(served(29), (false, 300));
+}
+
+/// As pgjdbc 42.5.5 did, with 3 s between connections: the first and the fifth wait 5 s.
+#[test]
+fn who_seeks_the_primary_leaves_a_useless_server_out_for_ten_seconds() {
+    let (mut world, _) = lab(0, |Pool { mut options, .. }| {
+        options.servers.insert(0, (options.servers[0].0, MUTE));
+        options.driver =
+            Driver::read("jdbc:postgresql://a,b/hive?targetServerType=primary", SimDuration::MAX)
+                .expect("an address");
+        (options.size, options.attempt_work) = (6, SimDuration::from_secs(3));
+        Box::new(Daemon(Pool::new(options), false))
+    });
+    let began = world.now();
+    world.advance(began + SimDuration::from_secs(60));
+    let asked = world.drain_notes().filter(|note| note.note.kind == ASKED);
+    let asked_s = Vec::from_iter(asked.map(|note| note.at.since(began).as_millis() / 1_000));
+    assert_eq!(asked_s, [5, 8, 11, 14, 22, 25]);
 }
 
 /// Uses a connection, and so many milliseconds later another one.

@@ -255,7 +255,7 @@ const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 /// The database.
 pub const SYSTEM: System = System {
     name: "rdbms",
-    model_version: 10,
+    model_version: 11,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {
