@@ -5,11 +5,14 @@
 //! Modelled on: Hadoop `Configuration.getTimeDuration`, `getLongBytes`; rust-analyzer's config
 //! rows.
 
+mod drawn_span;
+
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use super::time::SimDuration;
+pub use drawn_span::DrawnSpan;
 
 /// A named set of stock values, `hadoop-3.4` say; each process has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

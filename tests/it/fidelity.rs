@@ -72,10 +72,10 @@ const GROUPS: [&[&str]; 17] = [
 /// and how they begin.
 const KNOWN: [(&str, &str); 5] = [
     ("db-moved-160ms", "hms-ddl, client 2"),
-    ("zk3-first-start", "zk-"),
     ("jn5-freeze-6s", "zkfc/fenced"),
     ("jn5-freeze-6s", "elector/breadcrumb"),
     ("jn5-freeze-6s", "nn/transition-to-active"),
+    ("jn5-freeze-6s", "qjm/recovered"),
 ];
 
 /// Holds measurements against their scenarios.

@@ -210,7 +210,9 @@ const WHERE: &[(&str, &[&str])] = &[
         &[
             "commitLogCount",
             "flushDelay",
+            "hadr.client.jvm-start",
             "hadr.client.session-timeout",
+            "hadr.server.shutdown",
             "hadr.server.stands-alone",
             "maxBatchSize",
             "maxClientCnxns",
@@ -231,7 +233,10 @@ const WHERE: &[(&str, &[&str])] = &[
     ("zk-owner", &["hadr.owner.pace"]),
     ("zk-majority", &["fastleader.maxNotificationInterval"]),
     ("zk-voter-restarts", &["leader.maxTimeToWaitForEpoch"]),
-    ("zk-winner-dies", &["connectToLearnerMasterLimit", "initLimit"]),
+    (
+        "zk-winner-dies",
+        &["connectToLearnerMasterLimit", "hadr.server.shutdown-unserved", "initLimit"],
+    ),
     (
         "metastore-dies",
         &[

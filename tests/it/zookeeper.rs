@@ -17,8 +17,9 @@ use hadr::systems::zookeeper::api::{
     ZkLoadAdmin, ZkLoadCommand,
 };
 use hadr::systems::zookeeper::client_process::{Pace, Task, ZkWorkload, ZkWorkloadClient};
-use hadr::systems::zookeeper::keys::ZOOKEEPER_3_8;
-use hadr::systems::zookeeper::options::{ServerOptions, Spans};
+use hadr::systems::zookeeper::keys::{CLIENT_JVM_START, ZOOKEEPER_3_8};
+use hadr::systems::zookeeper::marks::{CHOSEN, LOOKING, SERVES};
+use hadr::systems::zookeeper::options::ServerOptions;
 use hadr::systems::zookeeper::server::ZooKeeperServer;
 
 const WRITE: ServiceName = ServiceName(0);
@@ -41,6 +42,10 @@ struct Stage {
 
 impl Stage {
     fn new(seed: u64, clients: &[(&str, SimDuration, Vec<Task>)]) -> Stage {
+        Stage::under(&Config::stock(ZOOKEEPER_3_8), seed, clients)
+    }
+
+    fn under(config: &Config, seed: u64, clients: &[(&str, SimDuration, Vec<Task>)]) -> Stage {
         let mut world = World::new(seed, LinkClasses::default());
         let site = world.add_site("site");
         let rack = world.add_rack("rack", site);
@@ -54,11 +59,9 @@ impl Stage {
             servers.push(world.reserve(name, host, options));
         }
         let ensemble: Vec<(Sid, ProcessId)> = (1..).map(Sid).zip(servers.clone()).collect();
-        let config = Config::stock(ZOOKEEPER_3_8);
         for (sid, process) in &ensemble {
-            let spans = Spans::measured(ms(700), ms(8));
             let log = ResourceName(0);
-            let options = ServerOptions::read(&config, *sid, ensemble.clone(), spans, log);
+            let options = ServerOptions::read(config, *sid, ensemble.clone(), log);
             world.install(*process, Box::new(ZooKeeperServer::new(options)));
         }
         let mut processes = Vec::new();
@@ -66,6 +69,7 @@ impl Stage {
             let workload = ZkWorkload {
                 servers: servers.iter().map(|server| (*server, CLIENT_PORT)).collect(),
                 session_timeout: *session_timeout,
+                jvm_start: config.get(CLIENT_JVM_START),
                 shared_prefix: "/shared".to_string(),
                 tasks: tasks.clone(),
                 multis: Ratio::ZERO,
@@ -426,4 +430,41 @@ fn the_same_seed_gives_the_same_digests() {
         (stage.world.digest(), stage.world.history_digest(), stage.world.events())
     };
     assert_eq!(digests(), digests());
+}
+
+/// Where nothing is drawn a moment is a sum of keys, and a few milliseconds of wires and disks.
+#[test]
+fn the_spans_of_the_jvms_add_up() {
+    // A follower that is refused comes again each 100 ms.
+    for (bind, joins_ms) in [("10ms", 250), ("500ms", 550)] {
+        let spans = [
+            ("hadr.server.start", "1s"),
+            ("hadr.server.shutdown", "100ms"),
+            ("hadr.server.hop", "60ms"),
+            ("hadr.server.bind", bind),
+            ("hadr.server.connect", "250ms"),
+            ("hadr.server.startup", "400ms"),
+            ("hadr.client.jvm-start", "3s"),
+        ];
+        let stock = Config::stock(ZOOKEEPER_3_8);
+        let config = spans.iter().fold(stock, |config, (key, span)| config.with(key, span));
+        let mut stage = Stage::under(&config, 0, &[("watcher", TEN, watching())]);
+        stage.run(ms(WARM_MS));
+        let (leader, killed) = (stage.roles().0, stage.now());
+        stage.world.kill(leader);
+        stage.run(ms(2_000));
+        let all = [&stage.servers[..], &stage.clients].concat();
+        let chosen_ms = 100 + 2 * 60 + 200; // the better vote, its echo, `finalizeWait`
+        for (note, since, sum_ms) in [
+            (LOOKING.note(), SimTime::START, 1_000),
+            (CONNECTED, SimTime::START, 2_500 + 3_000),
+            (LOOKING.note(), killed, 100),
+            (CHOSEN.note(), killed, chosen_ms),
+            (SERVES.note(), killed, chosen_ms + joins_ms + 400),
+        ] {
+            let first = all.iter().flat_map(|by| stage.states(*by, note, since)).min();
+            let first_ms = first.expect("it comes").as_millis();
+            assert!((sum_ms..sum_ms + 25).contains(&first_ms), "{first_ms} ms for {sum_ms}");
+        }
+    }
 }

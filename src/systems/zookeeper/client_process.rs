@@ -21,7 +21,7 @@ use crate::clients::zookeeper::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{Purpose, Ratio};
 use crate::engine::digest::hash;
-use crate::engine::distributions::{exponential, uniform};
+use crate::engine::distributions::{Latency, exponential, uniform};
 use crate::engine::id::ProcessId;
 use crate::engine::log::Log;
 use crate::engine::process::{Input, Port, Process, Tag};
@@ -31,6 +31,7 @@ use crate::systems::Operations;
 use brief::Brief;
 use shared::SharedCall;
 
+const JVM_START: Purpose = Purpose::named("zk-client/jvm-start");
 const START_PHASE: Purpose = Purpose::named("zk-client/start-phase");
 const ARRIVAL: Purpose = Purpose::named("zk-client/arrival");
 
@@ -38,6 +39,8 @@ const ARRIVAL: Purpose = Purpose::named("zk-client/arrival");
 const NEXT: u32 = 0;
 /// The first tag kind of the first session's client library.
 const LIBRARY: u32 = 1;
+/// The JVM is up; behind the kinds of all libraries.
+const JVM_UP: u32 = u32::MAX;
 
 /// Payload of a write, in bytes.
 const WRITE_BYTES: u32 = 16;
@@ -84,6 +87,8 @@ pub struct ZkWorkload {
     pub servers: Vec<(ProcessId, Port)>,
     /// Wished session time-out.
     pub session_timeout: SimDuration,
+    /// From the process's start to its first connect.
+    pub jvm_start: Latency,
     /// What the paths of shared nodes begin with: no other ensemble has these.
     pub shared_prefix: String,
     /// One session each.
@@ -146,6 +151,7 @@ struct Session {
 #[derive(Clone)]
 pub struct ZkWorkloadClient {
     sessions: Vec<Session>,
+    jvm_start: Latency,
     multis: Ratio,
     write: ServiceName,
     read: ServiceName,
@@ -256,6 +262,7 @@ impl ZkWorkloadClient {
         };
         ZkWorkloadClient {
             sessions: (0..).zip(workload.tasks.clone()).map(session).collect(),
+            jvm_start: workload.jvm_start,
             multis: workload.multis,
             write: workload.write,
             read: workload.read,
@@ -269,6 +276,15 @@ impl ZkWorkloadClient {
     }
 
     fn on_started(&mut self, ctx: &mut Ctx<'_>) {
+        if self.jvm_start.mean().is_zero() {
+            return self.on_jvm_up(ctx);
+        }
+        let alone = self.jvm_start.of(ctx.dice(JVM_START, ctx.starts().into()).first());
+        let span = ctx.stretched(alone);
+        ctx.arm(span, Tag::new(JVM_UP));
+    }
+
+    fn on_jvm_up(&mut self, ctx: &mut Ctx<'_>) {
         // A restarted process numbers on: it cannot have begun an operation each millisecond.
         self.count = ctx.now().monotonic.as_nanos() / 1_000_000;
         for n in 0..self.sessions.len() {
@@ -546,6 +562,7 @@ impl Process for ZkWorkloadClient {
             Input::Timer(Tag { kind: NEXT, arg }) => {
                 self.on_next(usize::try_from(arg).expect("a session's number"), ctx);
             }
+            Input::Timer(Tag { kind: JVM_UP, .. }) => self.on_jvm_up(ctx),
             Input::Timer(tag) => {
                 self.sessions.iter_mut().any(|session| session.zk.on_timer(tag, ctx));
             }
@@ -561,6 +578,9 @@ impl Process for ZkWorkloadClient {
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
+        if tag.kind == JVM_UP {
+            return "client start";
+        }
         let library = self.sessions.iter().find_map(|session| session.zk.tag_name(tag));
         library.unwrap_or(crate::systems::Operations::THINK_TIME)
     }

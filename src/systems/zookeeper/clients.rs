@@ -6,7 +6,7 @@
 
 use super::api::{AUDIT_ENDED, CLIENT_PORT, ZkLoadAdmin, ZkLoadCommand};
 use super::client_process::{Pace, Task, ZkWorkload, ZkWorkloadClient};
-use super::keys::{CLIENT_SESSION_TIMEOUT, OWNER_PACE};
+use super::keys::{CLIENT_JVM_START, CLIENT_SESSION_TIMEOUT, OWNER_PACE};
 use crate::engine::dice::Ratio;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Process;
@@ -194,6 +194,7 @@ fn workload(
         shared_prefix: ensemble.map_or("/shared".to_string(), |name| format!("/shared-{name}")),
         servers: servers.iter().map(|server| (server.process, CLIENT_PORT)).collect(),
         session_timeout: placed.config.get(CLIENT_SESSION_TIMEOUT),
+        jvm_start: placed.config.get(CLIENT_JVM_START),
         tasks,
         multis: placed.load.as_ref().map_or(Ratio::ZERO, multis),
         write: build.service(WRITE),

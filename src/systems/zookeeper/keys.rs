@@ -3,9 +3,10 @@
 //! Here: one row per key that a server reads, system properties without their `zookeeper.`; rows
 //! that upstream does not have begin with `hadr.`.
 //! Never here: the server list (topology), how a key is read.
-//! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig`; conf/zoo_sample.cfg for the three ticks.
+//! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig`; conf/zoo_sample.cfg for the three ticks;
+//! reference 12.2 and 12.4 for a server's stock spans.
 
-use crate::engine::config::{Millionths, Profile, key_table};
+use crate::engine::config::{DrawnSpan, Millionths, Profile, key_table};
 use crate::engine::time::SimDuration;
 
 /// Stock values of ZooKeeper 3.8.4, `tickTime`, `initLimit` and `syncLimit` as in its
@@ -16,6 +17,15 @@ pub const ZOOKEEPER_3_9: Profile = Profile("zookeeper-3.9");
 
 const fn ms(ms: u64) -> SimDuration {
     SimDuration::from_millis(ms)
+}
+
+const fn us(us: u64) -> SimDuration {
+    SimDuration::from_micros(us)
+}
+
+/// The range of a drawn span.
+const fn fixed(low: SimDuration, high: SimDuration) -> (DrawnSpan, DrawnSpan) {
+    (DrawnSpan::fixed(low), DrawnSpan::fixed(high))
 }
 
 key_table! {
@@ -359,5 +369,70 @@ key_table! {
         stock: &[(ZOOKEEPER_3_8, 3)],
         sweep: (1, 99),
         mechanism: "zookeeper/election-port",
+    }
+    /// From a server's process start to its open ports, beside reading its disk; milliseconds.
+    SERVER_START: DrawnSpan {
+        name: "hadr.server.start",
+        unit: Millis,
+        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(ms(700), ms(50)))],
+        sweep: fixed(ms(200), ms(10_000)),
+        mechanism: "zookeeper/quorum",
+    }
+    /// Ending a role: processors, threads, replay of the log; milliseconds.
+    SERVER_SHUTDOWN: DrawnSpan {
+        name: "hadr.server.shutdown",
+        unit: Millis,
+        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(ms(4), ms(8)))],
+        sweep: fixed(ms(1), ms(200)),
+        mechanism: "zookeeper/quorum",
+    }
+    /// Ending a role in which it never served, so that there is nothing to stop; milliseconds.
+    SERVER_SHUTDOWN_UNSERVED: DrawnSpan {
+        name: "hadr.server.shutdown-unserved",
+        unit: Millis,
+        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(ms(1), ms(2)))],
+        sweep: fixed(us(100), ms(50)),
+        mechanism: "zookeeper/quorum",
+    }
+    /// From winning an election to the bound quorum port; milliseconds.
+    SERVER_BIND: DrawnSpan {
+        name: "hadr.server.bind",
+        unit: Millis,
+        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(us(300), ms(2)))],
+        sweep: fixed(us(100), ms(50)),
+        mechanism: "zookeeper/quorum",
+    }
+    /// From the end of an election to a follower's first connect, which is refused if it comes
+    /// before the leader's `hadr.server.bind`; milliseconds.
+    SERVER_CONNECT: DrawnSpan {
+        name: "hadr.server.connect",
+        unit: Millis,
+        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(us(300), us(1_200)))],
+        sweep: fixed(us(100), ms(50)),
+        mechanism: "zookeeper/quorum",
+    }
+    /// From a leader's quorum to its first client (`startZkServer`); milliseconds.
+    SERVER_STARTUP: DrawnSpan {
+        name: "hadr.server.startup",
+        unit: Millis,
+        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(ms(1), ms(8)))],
+        sweep: fixed(ms(1), ms(200)),
+        mechanism: "zookeeper/quorum",
+    }
+    /// A vote's way through the threads of who sends and who gets it; milliseconds.
+    SERVER_HOP: DrawnSpan {
+        name: "hadr.server.hop",
+        unit: Millis,
+        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(us(50), us(600)))],
+        sweep: fixed(us(10), ms(20)),
+        mechanism: "zookeeper/election",
+    }
+    /// From the process start of a client, owner or watcher to its first connect; milliseconds.
+    CLIENT_JVM_START: DrawnSpan {
+        name: "hadr.client.jvm-start",
+        unit: Millis,
+        stock: &[(ZOOKEEPER_3_8, DrawnSpan::fixed(ms(0)))],
+        sweep: fixed(ms(0), ms(5_000)),
+        mechanism: "zookeeper/sessions",
     }
 }

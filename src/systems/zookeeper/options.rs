@@ -1,8 +1,8 @@
 //! Options: what one server is made with.
 //!
-//! Here: the configuration as numbers, the ensemble, the spans that no key gives.
+//! Here: the configuration as numbers, the ensemble.
 //! Never here: how a configuration file is read.
-//! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig`; the spans are measured (reference 12.2, 12.4).
+//! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig`.
 
 use crate::engine::config::{Config, Millionths};
 use crate::engine::distributions::Latency;
@@ -40,7 +40,7 @@ pub struct ServerOptions {
     pub force_sync: bool,
     /// `snapshotSizeFactor`.
     pub snapshot_size_factor: Millionths,
-    /// What no key gives.
+    /// How long its work takes.
     pub spans: Spans,
     /// The ensemble's log, in the history.
     pub log: ResourceName,
@@ -48,23 +48,22 @@ pub struct ServerOptions {
     pub voters: Option<ResourceName>,
 }
 
-/// Time that the JVM takes; parameters of the model.
+/// Time that the JVM takes, each by the key `hadr.server.` of its name.
 #[derive(Clone, Copy, Debug)]
 pub struct Spans {
-    /// From the process's start to its open ports. Measured: 0.6-0.7 s.
+    /// From the process's start to its open ports.
     pub start: Latency,
-    /// Of a role's shutdown: processors, threads, replay of the log. Measured: 4-37 ms, median 11.
+    /// Of a role's shutdown.
     pub shutdown: Latency,
-    /// Of a learner's shutdown whose server never ran: there is nothing to stop.
+    /// Of a learner's shutdown whose server never ran.
     pub shutdown_unserved: Latency,
-    /// From the end of an election to the bound quorum port. Measured: 0-12 ms.
+    /// From the end of an election to the bound quorum port.
     pub bind: Latency,
-    /// From the end of an election to a follower's first connect. With `bind`, it decides how
-    /// often that is refused. Measured: 47 of 61.
+    /// From the end of an election to a follower's first connect.
     pub connect: Latency,
-    /// `startZkServer`: from the quorum to the first client. Measured: 1-160 ms.
-    pub start_server: Latency,
-    /// Of a notification through the receiver's threads. Measured through the election's modes.
+    /// From the quorum to the first client.
+    pub startup: Latency,
+    /// Of a notification through the receiver's threads.
     pub hop: Latency,
 }
 
@@ -72,26 +71,16 @@ pub struct Spans {
 /// nodes).
 pub const SNAPSHOT_BYTES_S: u64 = 80_000_000;
 
-const fn ms(ms: u64) -> SimDuration {
-    SimDuration::from_millis(ms)
-}
-
-const fn excess(min: SimDuration, mean: SimDuration) -> Latency {
-    Latency::Excess { min, mean }
-}
-
 impl Spans {
-    /// As measured on a calm host, but for the start of the process and the mean excess of a
-    /// shutdown over 4 ms, which a scenario may size.
-    pub const fn measured(start: SimDuration, shutdown_mean: SimDuration) -> Spans {
+    fn read(config: &Config) -> Spans {
         Spans {
-            start: excess(start, ms(50)),
-            shutdown: excess(ms(4), shutdown_mean),
-            shutdown_unserved: excess(ms(1), ms(2)),
-            bind: excess(SimDuration::from_micros(300), ms(2)),
-            connect: excess(SimDuration::from_micros(300), SimDuration::from_micros(1_200)),
-            start_server: excess(ms(1), ms(8)),
-            hop: excess(SimDuration::from_micros(50), SimDuration::from_micros(600)),
+            start: config.get(keys::SERVER_START),
+            shutdown: config.get(keys::SERVER_SHUTDOWN),
+            shutdown_unserved: config.get(keys::SERVER_SHUTDOWN_UNSERVED),
+            bind: config.get(keys::SERVER_BIND),
+            connect: config.get(keys::SERVER_CONNECT),
+            startup: config.get(keys::SERVER_STARTUP),
+            hop: config.get(keys::SERVER_HOP),
         }
     }
 }
@@ -141,7 +130,6 @@ impl ServerOptions {
         config: &Config,
         me: Sid,
         ensemble: Vec<(Sid, ProcessId)>,
-        spans: Spans,
         log: ResourceName,
     ) -> ServerOptions {
         let zab = settings(config, me, ensemble.iter().map(|(sid, _)| *sid).collect());
@@ -163,7 +151,7 @@ impl ServerOptions {
             rules,
             auth: QuorumAuth::default(),
             sessions: SessionRules::UPSTREAM,
-            spans,
+            spans: Spans::read(config),
             log,
             voters: None,
             zab,

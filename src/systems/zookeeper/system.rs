@@ -5,7 +5,6 @@
 //! Modelled on: DESIGN, Registry.
 
 use crate::engine::process::Process;
-use crate::engine::time::SimDuration;
 use crate::history;
 use crate::protocols::zab::{self, Sid, Voters};
 use crate::protocols::zookeeper;
@@ -19,14 +18,11 @@ use super::admission;
 use super::clients::{self, SERVER_ROLE};
 use super::keys::{self, ZOOKEEPER_3_8, ZOOKEEPER_3_9};
 use super::marks::{self, MARKS};
-use super::options::{ServerOptions, Spans, groups};
+use super::options::{ServerOptions, groups};
 use super::server::ZooKeeperServer;
 
 /// The ensemble's log, in the history.
 pub const LOG: &str = "zookeeper";
-
-const START_MS: &str = "zk-start-ms";
-const SHUTDOWN_MS: &str = "zk-shutdown-mean-ms";
 
 const SERVER: RoleSpec = RoleSpec {
     name: SERVER_ROLE,
@@ -37,18 +33,6 @@ const SERVER: RoleSpec = RoleSpec {
     grouped: false,
     meaning: "a voting member of the ensemble; its number is its myid",
     build: server,
-};
-
-const START: SizeSpec = SizeSpec {
-    name: START_MS,
-    default: 700,
-    meaning: "from a ZooKeeper server's process start to its open ports, in milliseconds",
-};
-
-const SHUTDOWN: SizeSpec = SizeSpec {
-    name: SHUTDOWN_MS,
-    default: 8,
-    meaning: "mean time, beyond 4 ms, in which a ZooKeeper server ends a role, in milliseconds",
 };
 
 const COMMIT_LOG: SizeSpec = SizeSpec {
@@ -73,7 +57,7 @@ pub const SYSTEM: System = System {
     }],
     services: &[&clients::SERVICES],
     rests_on: &[],
-    sizes: &[&[START, SHUTDOWN, COMMIT_LOG]],
+    sizes: &[&[COMMIT_LOG]],
     marks: &[MARKS],
     notes: &[marks::NOTES, &clients::NOTES, &[admin::ANSWERED]],
     milestones: marks::MILESTONES,
@@ -228,14 +212,12 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     if 255 < me.0 {
         return Err("myid is at most 255".to_owned());
     }
-    let span = |ms| SimDuration::from_millis(ms);
-    let spans = Spans::measured(span(build.size(START_MS)), span(build.size(SHUTDOWN_MS)));
     let name = match stands_alone.then_some(&placed.name).or(seat.group.as_ref()) {
         Some(ensemble) => format!("{LOG}/{ensemble}"),
         None => LOG.to_string(),
     };
     let log = build.resource(&name);
-    let mut options = ServerOptions::read(&placed.config, me, ensemble, spans, log);
+    let mut options = ServerOptions::read(&placed.config, me, ensemble, log);
     let hosts = members.iter().map(|(_, member)| member.host).collect();
     options.auth = admission::quorum_auth(placed, hosts, build.population)?;
     if options.zab.oracle.is_none() {

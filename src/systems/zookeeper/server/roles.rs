@@ -93,7 +93,7 @@ impl ZooKeeperServer {
                 self.stage = ctx.arm(span, Tag::new(kind::BIND));
             }
             Effect::StartServer { .. } => {
-                let span = self.span(START_SERVER, self.options.spans.start_server, ctx);
+                let span = self.span(START_SERVER, self.options.spans.startup, ctx);
                 self.stage = ctx.arm(span, Tag::new(kind::START_SERVER));
             }
             Effect::ToLearner(link, packet) => {

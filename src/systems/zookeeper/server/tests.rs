@@ -7,6 +7,7 @@
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Ratio;
+use crate::engine::distributions::Latency;
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::net::LinkClasses;
 use crate::engine::note::Stamped;
@@ -21,7 +22,7 @@ use crate::systems::zookeeper::api::{
 use crate::systems::zookeeper::client_process::{Pace, Task, ZkWorkload, ZkWorkloadClient};
 use crate::systems::zookeeper::keys::ZOOKEEPER_3_8;
 use crate::systems::zookeeper::marks;
-use crate::systems::zookeeper::options::{ServerOptions, Spans};
+use crate::systems::zookeeper::options::ServerOptions;
 
 use super::ZooKeeperServer;
 
@@ -55,15 +56,15 @@ impl Stage {
         let ensemble: Vec<(Sid, ProcessId)> = (1..).map(Sid).zip(servers.clone()).collect();
         let config = Config::stock(ZOOKEEPER_3_8);
         for (sid, process) in &ensemble {
-            let spans = Spans::measured(ms(700), ms(8));
             let log = ResourceName(0);
-            let options = ServerOptions::read(&config, *sid, ensemble.clone(), spans, log);
+            let options = ServerOptions::read(&config, *sid, ensemble.clone(), log);
             world.install(*process, Box::new(ZooKeeperServer::new(options)));
         }
         let host = world.add_host("client-host", rack, HostOptions::default());
         let workload = ZkWorkload {
             servers: servers.iter().map(|server| (*server, CLIENT_PORT)).collect(),
             session_timeout: SimDuration::from_secs(10),
+            jvm_start: Latency::Fixed(SimDuration::ZERO),
             shared_prefix: "/shared".to_string(),
             tasks,
             multis: Ratio::ZERO,
@@ -320,6 +321,7 @@ fn an_ephemeral_node_goes_with_its_session() {
         let watch = ZkWorkload {
             servers: stage.servers.iter().map(|server| (*server, CLIENT_PORT)).collect(),
             session_timeout: SimDuration::from_secs(10),
+            jvm_start: Latency::Fixed(SimDuration::ZERO),
             shared_prefix: "/shared".to_string(),
             tasks: vec![Task::Watch(vec![1])],
             multis: Ratio::ZERO,
