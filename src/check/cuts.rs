@@ -5,13 +5,14 @@
 //! these needs. Quorums are thresholds, not paths: there is no graph to search, and up to order
 //! three all sets can be tried.
 //!
-//! Here: goals, minimal cut sets up to order three, racks and sites that contain one.
+//! Here: goals, minimal cut sets up to order three, racks, sites and domains that hold one.
 //! Never here: whether that is bad (`places`).
 //! Modelled on: fault trees, MOCUS.
 
 use std::collections::BTreeSet;
 
 use super::design::{Design, Nameservice, Origin};
+use super::extents::{Place, places};
 use super::need::Need;
 use super::{fencing, voters};
 use crate::scenario::model::{Placed, Topology};
@@ -41,6 +42,8 @@ pub struct Cut {
     pub racks: Vec<String>,
     /// Sites, of several, that hold enough of them.
     pub sites: Vec<String>,
+    /// Switches that racks share, feeds and chillers that hold enough of them.
+    pub domains: Vec<String>,
 }
 
 fn majority(of: &[&Placed]) -> Need {
@@ -152,12 +155,21 @@ pub(super) fn goals(design: &Design<'_>) -> Vec<Goal> {
 }
 
 fn goal(name: &'static str, of: Option<String>, needs: &[Need], topology: &Topology) -> Goal {
+    let [_, racks, sites, _, domains] = places(topology);
+    let cut = |any: usize, of: &BTreeSet<usize>| {
+        let enough = |places: &[Place<'_>]| {
+            let hold = places.iter().filter(|place| any <= place.hosts.intersection(of).count());
+            hold.map(|place| place.name.to_string()).collect()
+        };
+        let of = of.iter().map(|host| topology.hosts[*host].name.clone()).collect();
+        Cut { any, of, racks: enough(&racks), sites: enough(&sites), domains: enough(&domains) }
+    };
     let cuts = minimal(needs);
     let mut gathered: BTreeSet<Cut> = BTreeSet::new();
     let single: BTreeSet<usize> =
         cuts.iter().filter(|cut| cut.len() == 1).flatten().copied().collect();
     if !single.is_empty() {
-        gathered.insert(cut(1, &single, topology));
+        gathered.insert(cut(1, &single));
     }
     for need in needs {
         let breaks = |cut: &&BTreeSet<usize>| !met(std::slice::from_ref(need), cut);
@@ -166,9 +178,9 @@ fn goal(name: &'static str, of: Option<String>, needs: &[Need], topology: &Topol
             let of_order: Vec<&BTreeSet<usize>> = of_order.collect();
             let union: BTreeSet<usize> = of_order.iter().copied().flatten().copied().collect();
             if of_order.len() == choose(union.len(), order) && !of_order.is_empty() {
-                gathered.insert(cut(order, &union, topology));
+                gathered.insert(cut(order, &union));
             } else {
-                gathered.extend(of_order.into_iter().map(|set| cut(order, set, topology)));
+                gathered.extend(of_order.into_iter().map(|set| cut(order, set)));
             }
         }
     }
@@ -183,25 +195,6 @@ fn goal(name: &'static str, of: Option<String>, needs: &[Need], topology: &Topol
 /// How many sets of `few` there are among `many`.
 fn choose(many: usize, few: usize) -> usize {
     (0..few).fold(1, |product, taken| product * many.saturating_sub(taken) / (taken + 1))
-}
-
-fn cut(any: usize, of: &BTreeSet<usize>, topology: &Topology) -> Cut {
-    let rack_of = |host: &usize| topology.hosts[*host].rack;
-    let site_of = |host: &usize| topology.racks[rack_of(host)].site;
-    let holds = |place: usize, place_of: &dyn Fn(&usize) -> usize| {
-        any <= of.iter().filter(|host| place_of(host) == place).count()
-    };
-    let (racks, sites) = (topology.racks.iter(), topology.sites.iter());
-    let racks =
-        racks.enumerate().filter(|(rack, _)| 1 < topology.racks.len() && holds(*rack, &rack_of));
-    let sites =
-        sites.enumerate().filter(|(site, _)| 1 < topology.sites.len() && holds(*site, &site_of));
-    Cut {
-        any,
-        of: of.iter().map(|host| topology.hosts[*host].name.clone()).collect(),
-        racks: racks.map(|(_, rack)| rack.name.clone()).collect(),
-        sites: sites.map(|(_, site)| site.name.clone()).collect(),
-    }
 }
 
 #[cfg(test)]

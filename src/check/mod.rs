@@ -13,6 +13,7 @@ mod data;
 pub mod design;
 mod disks;
 pub mod drill;
+mod extents;
 mod failover;
 mod fencing;
 pub mod finding;

@@ -10,6 +10,7 @@ use super::Family;
 use super::cuts::{met, to_elect, to_lock, to_write};
 use super::design::{Design, Nameservice, Origin};
 use super::drill::{Drill, Load, Shows, fault};
+use super::extents::{Place, places};
 use super::failover::{all_servers, list_is_short};
 use super::finding::{Finding, Rule, Severity};
 use crate::scenario::model::Placed;
@@ -62,13 +63,6 @@ pub(super) const FAMILY: Family = Family {
     find,
 };
 
-/// A place, and the hosts in it.
-struct Place<'a> {
-    kind: &'static str,
-    name: &'a str,
-    hosts: BTreeSet<usize>,
-}
-
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let services = design.nameservices();
     let found = services.iter().flat_map(|service| of_service(design, service));
@@ -87,44 +81,10 @@ pub(super) fn serves_without(
     elects && met(&to_write(service), lost)
 }
 
-/// Every host, rack, site, region and domain; of a single rack, site or region nothing can be said.
-fn places<'a>(design: &Design<'a>) -> [Vec<Place<'a>>; 5] {
-    let topology = &design.scenario.topology;
-    let hosts_where =
-        |is: &dyn Fn(usize) -> bool| (0..topology.hosts.len()).filter(|at| is(*at)).collect();
-    let hosts = topology.hosts.iter().enumerate().map(|(at, host)| {
-        let hosts = BTreeSet::from([at]);
-        Place { kind: "host", name: &host.name, hosts }
-    });
-    let racks = topology.racks.iter().enumerate().map(|(at, rack)| {
-        let hosts = hosts_where(&|host| topology.hosts[host].rack == at);
-        Place { kind: "rack", name: &rack.name, hosts }
-    });
-    let site_of = |host: usize| topology.racks[topology.hosts[host].rack].site;
-    let sites = topology.sites.iter().enumerate().map(|(at, site)| {
-        let hosts = hosts_where(&|host| site_of(host) == at);
-        Place { kind: "site", name: &site.name, hosts }
-    });
-    let regions: BTreeSet<&str> = topology.sites.iter().map(|site| &*site.region).collect();
-    let regions = regions.into_iter().map(|name| {
-        let hosts = hosts_where(&|host| topology.sites[site_of(host)].region == name);
-        Place { kind: "region", name, hosts }
-    });
-    let of_several = |kind: Vec<Place<'a>>| if kind.len() < 2 { Vec::new() } else { kind };
-    let domains = topology.domains.iter().map(|domain| Place {
-        kind: "domain",
-        name: &domain.name,
-        hosts: domain.hosts.iter().copied().collect(),
-    });
-    let [racks, sites, regions] =
-        [racks.collect(), sites.collect(), regions.collect()].map(of_several);
-    [hosts.collect(), racks, sites, regions, domains.collect()]
-}
-
 fn of_service(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Finding> {
     let ends = |lost: &BTreeSet<usize>| !serves_without(design, service, lost);
     let alone = |host: usize| ends(&BTreeSet::from([host]));
-    let [hosts, racks, mut sites, mut regions, domains] = places(design);
+    let [hosts, racks, mut sites, mut regions, domains] = places(&design.scenario.topology);
     let holds_all = |place: &Place<'_>| daemons(service).all(|one| place.hosts.contains(&one.host));
     // Who stretches a cluster means it to outlive a place; who keeps it in one city knows.
     regions.retain(|region| !holds_all(region));
@@ -177,7 +137,7 @@ fn election(
     if service.servers.len() < 3 {
         return None;
     }
-    let all = places(design);
+    let all = places(&design.scenario.topology);
     let place = all.iter().flatten().find(|place| {
         !met(&elect, &place.hosts)
             && services.iter().all(|service| serves_without(design, service, &place.hosts))

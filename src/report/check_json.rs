@@ -29,6 +29,7 @@ pub fn json(checked: &Checked, title: &str) -> Value {
                 "of": cut.of,
                 "racks": cut.racks,
                 "sites": cut.sites,
+                "domains": cut.domains,
             })).collect::<Vec<_>>(),
         })).collect::<Vec<_>>(),
     })

@@ -170,7 +170,7 @@ fn hosts(cut: &Cut) -> String {
     }
 }
 
-/// The racks and sites that are enough.
+/// The racks, sites and domains that are enough.
 fn places(cut: &Cut) -> String {
     let named = |kind: &str, names: &[String]| match names {
         [] => String::new(),
@@ -179,7 +179,7 @@ fn places(cut: &Cut) -> String {
     if cut.any == 1 {
         String::new()
     } else {
-        named("rack", &cut.racks) + &named("site", &cut.sites)
+        named("rack", &cut.racks) + &named("site", &cut.sites) + &named("domain", &cut.domains)
     }
 }
 

@@ -258,6 +258,20 @@ fn a_list_of_one_server_is_imported_and_ends_the_failover_with_it() {
     assert_eq!(Vec::from_iter(alone), [("failover", Some("ns2"), "z2".to_string())]);
 }
 
+/// That the goal does end with it shows the drill of `places/one-domain`.
+#[test]
+fn a_cut_set_names_the_switch_that_holds_it() {
+    const SWITCHES: &str = r#"topology.domain=[{name="wide",holds=["rack:a","host:jn2"]},
+                                               {name="narrow",holds=["rack:c"]}]"#;
+    let words = &Vocabulary::of(&Registry::builtin());
+    let (read, origin) = reader(&Set(BASE, &[SWITCHES]), words);
+    let (scenario, said) = &read(&[]).expect("a design");
+    let writing = check(&Design { scenario, said, words, origin }).goals.remove(0);
+    let cuts = writing.cuts.iter().map(|cut| (cut.of.join(","), cut.domains.join(",")));
+    let expected = [("jn1,jn2,jn3", "wide"), ("nn1,nn2", "")];
+    assert_eq!(Vec::from_iter(cuts), expected.map(|(of, by)| (of.to_string(), by.to_string())));
+}
+
 #[test]
 fn a_misspelt_provider_is_no_class() {
     const TYPO: &str = "dfs.client.failover.proxy.provider.ns1 = \
