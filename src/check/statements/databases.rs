@@ -79,11 +79,16 @@ const SEMI_SYNC_TIMEOUT: &str = "rpl_semi_sync_master_timeout";
 const READ_ONLY: &str = "read_only";
 const GROUP_NAME: &str = "group_replication_group_name";
 
+/// Whether all members accept writes, though a primary and its replicas stand in for them.
+pub(super) fn is_galera(design: &Design<'_>) -> bool {
+    let is_off = |text: &str| ["off", "0", "false"].contains(&&*text.to_lowercase());
+    design.first_of(&GROUPS[1..]).is_some()
+        && !design.all_of("wsrep_on").last().is_some_and(|said| is_off(&said.value))
+}
+
 /// Databases that know semi-synchronous replication; the members of a group agree without it.
 pub(super) fn replicated<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Placed> {
-    let is_off = |text: &str| ["off", "0", "false"].contains(&&*text.to_lowercase());
-    let is_galera = design.first_of(&GROUPS[1..]).is_some()
-        && !design.all_of("wsrep_on").last().is_some_and(|said| is_off(&said.value));
+    let is_galera = is_galera(design);
     let is_group = move |one: &Placed| is_galera || !design.reads(one, GROUP_NAME).text.is_empty();
     design.of_role("database").filter(move |one| one.built_by == "database" && !is_group(one))
 }

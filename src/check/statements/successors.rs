@@ -5,7 +5,7 @@
 //! Modelled on: Patroni 4 `tags.py`; addresses with several hosts in pgjdbc and Connector/J.
 
 use super::DATABASE_URL;
-use super::databases::{promotion, replicated};
+use super::databases::{is_galera, promotion, replicated};
 use crate::check::design::{Design, Origin};
 use crate::check::drill::{Drill, Load, Shows, fault, quoted};
 use crate::check::finding::{Finding, Rule, Severity};
@@ -59,6 +59,11 @@ pub(super) fn members<'a>(design: &Design<'a>) -> Option<(&'a Placed, Vec<&'a Pl
     Some((servers.remove(first.unwrap_or(0)), servers))
 }
 
+/// Whether an import has made it up, for all members whose files are unknown.
+fn stands_in(design: &Design<'_>, server: &Placed) -> bool {
+    design.origin != Origin::Scenario && design.host(server) == "database-replica"
+}
+
 /// The databases of the JDBC address; without Metastores each client is its own.
 fn called(design: &Design<'_>) -> Option<Reads> {
     let readers = design.of_role("metastore").chain(design.of_role("hms-client"));
@@ -103,8 +108,8 @@ pub(super) fn all_barred(design: &Design<'_>) -> Option<Finding> {
     let (primary, copies) = members(design)?;
     let bars: Vec<Reads> = copies.iter().map(|copy| bar(design, copy)).collect::<Option<_>>()?;
     let (copy, tag) = (copies.first()?, bars.first()?);
-    if design.origin != Origin::Scenario && design.host(primary) == "database-replica" {
-        return None; // it stands in for all members whose files are unknown
+    if stands_in(design, primary) {
+        return None;
     }
     let own = design.all_of(&tag.name).find(|said| said.only.as_ref() == Some(&copy.name));
     let finding = Finding::about(&ALL_BARRED, own.or_else(|| design.written(tag))).says(
@@ -130,8 +135,9 @@ pub(super) fn left_out(design: &Design<'_>) -> Option<Finding> {
     copies.retain(|copy| bar(design, copy).is_none());
     let (known, unknown): (Vec<_>, Vec<_>) =
         [primary].into_iter().chain(copies).partition(|one| is_in(&called, one));
-    let successor = unknown.first()?;
-    let hosts = Vec::from_iter(unknown.iter().map(|one| design.host(one))).join(" or ");
+    let successor = unknown.first().filter(|_| !is_galera(design))?;
+    let host = |one| if stands_in(design, one) { "another member" } else { design.host(one) };
+    let hosts = Vec::from_iter(unknown.iter().copied().map(host)).join(" or ");
     let finds_primary = match has_patroni(primary) {
         true => SEEKS_PRIMARY,
         false => "options by which your driver writes to another than the first",

@@ -77,6 +77,26 @@ fn a_tag_that_bars_a_copy_is_shown_in_its_own_file() {
 }
 
 #[test]
+fn no_successor_is_missed_that_the_files_do_not_know() {
+    let folder = Folder::new();
+    let check = |databases: &str, more: &[&str]| {
+        let site = folder.file("hive-site.xml", &hive("m:9083", databases));
+        outcome(&[&["check", "--hive-site", &site], more].concat()).0
+    };
+    let member = folder.file(MEMBERS[0].0, MEMBERS[0].1);
+    let text = check("postgresql://pg1/hive", &["--patroni-yml", &member]);
+    assert!(text.contains("While another member is the primary"), "{text}");
+
+    let pool = folder.file("haproxy.cfg", "listen db\nserver a g1:3306\nserver b g2:3306");
+    let is_missed = ["ON", "OFF"].map(|on| {
+        let galera = format!("[galera]\nwsrep_on={on}\nwsrep_cluster_address=gcomm://g1,g2");
+        let files = ["--haproxy-cfg", &pool, "--my-cnf", &folder.file("my.cnf", &galera)];
+        check("mysql://g1/hive", &files).contains("successor-not-in-address")
+    });
+    assert_eq!(is_missed, [false, true]);
+}
+
+#[test]
 fn a_port_tells_a_balancer_from_the_server_beside_it_and_one_pool_from_another() {
     let pools = "listen ro\nbind :3307\nserver r r:3306\n\
                  frontend in\nbind *:5000\ndefault_backend rw\nbackend rw\nserver w w:3306\n\
