@@ -347,9 +347,9 @@ impl Measures {
         self.disturbed.is_none_or(|at| at + self.stability <= then)
     }
 
-    /// Whether anybody has asked for a service since measuring began.
-    pub fn was_asked(&self, service: ServiceName) -> bool {
-        self.services.get(service.0 as usize).is_some_and(outage::Tracker::was_asked)
+    /// When somebody first asked for a service since measuring began.
+    pub fn first_asked(&self, service: ServiceName) -> Option<SimTime> {
+        self.services.get(service.0 as usize)?.first_asked()
     }
 
     /// Whether a service had served anybody when measuring began.

@@ -236,9 +236,9 @@ impl Tracker {
         self.up_since.is_some_and(|up| up <= self.since)
     }
 
-    /// Whether anybody has asked since measuring began.
-    pub(super) const fn was_asked(&self) -> bool {
-        self.counts.invoked != 0
+    /// When somebody first asked since measuring began.
+    pub(super) fn first_asked(&self) -> Option<SimTime> {
+        (self.counts.invoked != 0).then_some(self.counts.invoked_first)
     }
 
     /// A request of the warm-up was served.

@@ -20,6 +20,10 @@ use crate::faults::{End, Fate, Kind, Unstruck, When};
 use crate::history::ServiceName;
 use crate::measure::{Loss, Measured};
 use crate::oracle::Gap;
+use crate::systems::Arrival;
+
+/// Two in a billion random arrivals come later than so many mean gaps.
+const GAPS_BY_CHANCE: u64 = 20;
 
 /// A finished run with what it was watched for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -149,8 +153,10 @@ impl Session {
                 .worst
                 .map(|worst| measure.outages[worst])
                 .map(|one| one.onset.max(one.from));
-            let was_cold = onset.is_some() && !self.measures.was_warm(at);
-            if was_cold && onset < first_fault {
+            let was_warm = self.measures.was_warm(at);
+            let was_cold = onset.is_some() && !was_warm;
+            let began_late = first_fault.is_some_and(|fault| self.began_late(at, fault));
+            if was_cold && onset < first_fault || !was_warm && began_late {
                 gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
             } else if was_cold && first_fault.is_none() && measure.acked == 0 {
                 gaps.push(Gap::Unseen { what: format!("{service} has never served anybody") });
@@ -208,6 +214,23 @@ impl Session {
             census,
             reached: self.sometimes.reached.clone(),
         }
+    }
+
+    /// Whether its clients first asked behind a fault, and later than their pace or rate explains.
+    /// What they do before, as ZooKeeper's make their nodes, is no request: no outage tells of it.
+    fn began_late(&self, service: ServiceName, fault: SimTime) -> bool {
+        let Some(asked) = self.measures.first_asked(service).filter(|at| fault < *at) else {
+            return false;
+        };
+        let waited = asked.since(SimTime::START + self.scenario.run.warm_up);
+        let name = &self.names.services[service.0 as usize];
+        let mut loads = self.scenario.loads.iter().filter(|load| load.service == *name);
+        self.scenario.run.noticeable < waited
+            && loads.any(|load| {
+                let (Arrival::Open { mean_gap: gap } | Arrival::Closed { pace: gap }) =
+                    load.arrival;
+                gap < waited.scaled(1, GAPS_BY_CHANCE)
+            })
     }
 
     fn fault_records(&self, end: SimTime, gaps: &mut Vec<Gap>) -> Vec<FaultRecord> {

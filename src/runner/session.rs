@@ -252,7 +252,7 @@ impl Session {
             |name: &String| self.scenario.loads.iter().any(|load| load.service == *name);
         let services = (0..).map(ServiceName).zip(&self.names.services);
         services
-            .filter(move |(at, name)| !self.measures.was_asked(*at) && is_loaded(name))
+            .filter(move |(at, name)| self.measures.first_asked(*at).is_none() && is_loaded(name))
             .map(|(_, name)| name)
     }
 

@@ -41,6 +41,26 @@ fn a_drill_is_not_confirmed_by_what_was_not_seen() {
     }
 }
 
+/// Its clients ask for nothing until they have made their nodes.
+#[test]
+fn an_ensemble_that_is_lost_before_it_has_served_does_not_pass_unnoticed() {
+    let design = "topology.roles.zookeeper = 3\nconfig.zookeeper.hadr.server.start = '1s'\n\
+                  run = { jitter = '0s', stability = '5s' }\n\
+                  fault = [{ kind = 'kill', target = 'zookeeper', at = '0s', for = '20s' }]\n";
+    let folder = Folder::new();
+    let design = folder.file("design.toml", design);
+    // Who calls so rarely may just not have called yet.
+    for (warm_up, calls, is_cold) in
+        [("1s", "pace='200ms'", true), ("5s", "pace='200ms'", false), ("1s", "rate='3/m'", false)]
+    {
+        let warm_up = format!("--set=run.warm_up={warm_up}");
+        let load = format!("--set=workload=[{{service='zk-write',clients=1,{calls}}}]");
+        let (text, why, status) = outcome(&["run", &design, &warm_up, &load]);
+        let says_so = text.contains("zk-write was not up before the fault");
+        assert_eq!((says_so, status), (is_cold, if is_cold { 3 } else { 0 }), "{text}{why}");
+    }
+}
+
 #[test]
 fn a_service_that_the_first_line_does_not_tell_of_is_compared_too() {
     let reader = "[[workload]]\nservice = 'hdfs-meta-read'\nclients = 1\nrate = '1/s'\n";
