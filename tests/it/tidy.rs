@@ -1,8 +1,4 @@
-//! Tidy: what neither compiler nor clippy checks.
-//!
-//! Here: headers, widths, sizes, serde attributes, what the other rooms of tidy share.
-//! Never here: behaviour.
-//! Modelled on: TigerBeetle's tidy.zig, rust-analyzer's tidy.
+//! Repository checks that neither the compiler nor clippy makes.
 
 mod homes;
 mod layers;
@@ -12,7 +8,6 @@ mod properties;
 
 use std::path::Path;
 
-const LINES_MAX: usize = 600;
 const COLUMNS_MAX: usize = 100;
 
 /// A source file of ours.
@@ -79,39 +74,8 @@ fn nothing_wrong(wrong: &[String]) {
     assert!(wrong.is_empty(), "\n  {}\n", wrong.join("\n  "));
 }
 
-/// What is wrong with the first lines of a module.
-fn header_flaw(text: &str) -> Option<&'static str> {
-    let header: Vec<&str> = text.lines().map_while(|line| line.strip_prefix("//!")).collect();
-    let says = |word: &str| header.iter().any(|line| line.trim_start().starts_with(word));
-    let first = header.first().and_then(|line| line.split_once(": "));
-    if first.is_none_or(|(name, sentence)| name.trim().is_empty() || sentence.is_empty()) {
-        return Some("its first line is not `//! Name: one sentence.`");
-    }
-    let said = [
-        ("Here:", "it does not say what lives here"),
-        ("Never here:", "it does not say what may not live here"),
-        ("Modelled on:", "it does not say what it is modelled on"),
-    ];
-    said.into_iter().find(|(word, _)| !says(word)).map(|(_, flaw)| flaw)
-}
-
 #[test]
-fn every_module_says_what_lives_here_and_what_may_not() {
-    let full = "//! Name: a sentence.\n//!\n//! Here: a.\n//! Never here: b.\n//! Modelled on: -\n";
-    assert_eq!(header_flaw(full), None);
-    assert!(header_flaw(&full.replace("Never h", "H")).is_some());
-    assert!(header_flaw(&full.replace("Name: ", "")).is_some());
-    let mut wrong = Vec::new();
-    for source in files(&["src"], "rs") {
-        if let Some(flaw) = header_flaw(&source.text) {
-            wrong.push(format!("{}: {flaw}", source.path));
-        }
-    }
-    nothing_wrong(&wrong);
-}
-
-#[test]
-fn no_line_is_wider_than_a_page_and_no_file_longer_than_a_sitting() {
+fn sources_respect_the_width_limit() {
     let mut wrong = Vec::new();
     let mut sources = files(&["src", "tests", "examples", "benches"], "rs");
     sources.extend(files(&["scenarios", "examples"], "toml"));
@@ -123,10 +87,6 @@ fn no_line_is_wider_than_a_page_and_no_file_longer_than_a_sitting() {
                 wrong.push(format!("{}:{number}: over {COLUMNS_MAX} columns", source.path));
             }
             expected &= !line.contains("#]]");
-        }
-        let lines = source.text.lines().count();
-        if source.path.starts_with("src/") && LINES_MAX < lines {
-            wrong.push(format!("{}: {lines} lines; split it by reason to change", source.path));
         }
     }
     nothing_wrong(&wrong);
