@@ -4,6 +4,7 @@
 //! Never here: how a measure is computed.
 //! Modelled on: service-level objectives as operators write them.
 
+use super::aliases::internal_name;
 use super::complaint::{Place, Wrong, shortened};
 use super::model::{Bound, Measure, Objective, Statistic};
 use super::vocabulary::Vocabulary;
@@ -37,8 +38,8 @@ pub(super) fn read_objective(
     words: &Vocabulary,
 ) -> Result<Objective, Wrong> {
     let at = text.find(['<', '>', '=']).ok_or_else(|| {
-        Wrong::at(place, format!("\"{}\" compares nothing", shortened(text)))
-            .hint("such as \"rto_p99 < 60s\" or \"lost_acked = 0\"")
+        Wrong::at(place, format!("objective \"{}\" has no comparison operator", shortened(text)))
+            .hint("for example, \"rto_p99 < 60s\" or \"lost_acked = 0\"")
     })?;
     read_measure((place, text[..at].trim()), (place, text[at..].trim()), words)
 }
@@ -57,14 +58,14 @@ pub(super) fn read_measure(
         }
         None => (None, name),
     };
-    let row = |of: &str| MEASURES.iter().find(|row| row.0 == of);
+    let row = |of: &str| MEASURES.iter().find(|row| row.0 == internal_name("measures", of));
     let (row, statistic) = match (row(of), of.rsplit_once('_')) {
         (Some(row), _) => (row, Statistic::Each),
         (None, Some((of, suffix))) => match (row(of), statistic(suffix)) {
             (Some(row), Some(statistic)) => (row, statistic),
             (Some(_), None) => {
                 let claim = format!("unknown statistic \"{}\"", shortened(suffix));
-                return Err(Wrong::at(place, claim).hint("p50, p95, p99, p999, mean or max"));
+                return Err(Wrong::at(place, claim).hint("use p50, p95, p99, p999, mean or max"));
             }
             (None, _) => return Err(unknown_measure(place, name)),
         },
@@ -80,7 +81,7 @@ pub(super) fn read_measure(
 }
 
 fn unknown_measure(place: Place, name: &str) -> Wrong {
-    Wrong::unknown(place, "measure", name, MEASURES.iter().map(|row| row.0))
+    Wrong::unknown_in("measures", place, "measure", name, MEASURES.iter().map(|row| row.0))
 }
 
 fn statistic(suffix: &str) -> Option<Statistic> {
@@ -114,7 +115,8 @@ pub(super) fn read_bound(place: Place, text: &str, is_span: bool) -> Result<Boun
             }),
         }
     };
-    let nothing = || Wrong::at(place, format!("nothing can be {}", shortened(text)));
+    let nothing =
+        || Wrong::at(place, format!("no value can satisfy the bound {}", shortened(text)));
     let upto = |high: u64| Bound { low: 0, high: Some(high) };
     let bound = if let Some(rest) = text.strip_prefix("<=") {
         upto(value(rest)?)
@@ -159,7 +161,7 @@ mod tests {
     #[test]
     fn nonsense_is_refused_with_the_nearest_word() {
         assert_eq!(read("rt0 < 1s").unwrap_err().hint.unwrap(), "did you mean \"rto\"?");
-        assert_eq!(read("rto < 0").unwrap_err().claim, "nothing can be < 0");
+        assert_eq!(read("rto < 0").unwrap_err().claim, "no value can satisfy the bound < 0");
         assert!(read("rto_p100 < 1s").is_err(), "it would be p10.0");
         assert_eq!(read("rto_p9 < 1s").unwrap_err().claim, "unknown statistic \"p9\"");
         assert!(read("rto 5s").is_err() && read("lost_acked < 5s").is_err());

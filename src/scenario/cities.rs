@@ -55,7 +55,7 @@ pub(super) fn check_region(node: &Node) -> Result<(), Wrong> {
     };
     let near: Vec<&str> = round_trips().flat_map(|(a, b, _)| [a, b]).filter(is_near).collect();
     near.first().filter(|_| !near.contains(&region)).map_or(Ok(()), |city| {
-        let wrong = Wrong::at(node.place, format!("no city is called \"{region}\""));
+        let wrong = Wrong::at(node.place, format!("unknown city \"{region}\""));
         Err(wrong.hint(format!("did you mean \"{city}\"? see `hadr list cities`")))
     })
 }

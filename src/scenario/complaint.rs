@@ -6,6 +6,8 @@
 
 use std::fmt;
 
+use super::aliases::standard_name;
+
 /// Where in which file something stands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Place {
@@ -97,16 +99,33 @@ impl Wrong {
         name: &str,
         known: impl IntoIterator<Item = &'a str>,
     ) -> Wrong {
+        Wrong::unknown_in("", place, what, name, known)
+    }
+
+    /// Like [`Wrong::unknown`] for names with aliases in `topic`. Matches against both spellings
+    /// and suggests only standard names.
+    pub(super) fn unknown_in<'a>(
+        topic: &str,
+        place: Place,
+        what: &str,
+        name: &str,
+        known: impl IntoIterator<Item = &'a str>,
+    ) -> Wrong {
         const LISTED_MAX: usize = 48; // all fields of a fault, which no command lists
-        let known: Vec<&str> = known.into_iter().collect();
+        let internal: Vec<&str> = known.into_iter().collect();
+        let known = Vec::from_iter(internal.iter().map(|name| standard_name(topic, name)));
+        let near = nearest(name, &[&known[..], &internal].concat());
         let wrong = Wrong::at(place, format!("unknown {what} \"{}\"", shortened(name)));
-        match nearest(name, &known) {
+        match near.map(|near| standard_name(topic, near)) {
             Some(near) => wrong.hint(format!("did you mean \"{near}\"?")),
-            None if known.is_empty() => wrong.hint("there is none here"),
-            None if known.len() <= LISTED_MAX => wrong.hint(format!("known: {}", known.join(", "))),
+            None if known.is_empty() => wrong.hint("none is defined"),
+            None if known.len() <= LISTED_MAX => {
+                wrong.hint(format!("expected one of: {}", known.join(", ")))
+            }
             None => {
                 let (some, count) = (known[..3].join(", "), known.len());
-                wrong.hint(format!("{count} are known, such as {some}; see `hadr list --help`"))
+                wrong
+                    .hint(format!("there are {count} valid names, such as {some}; see `hadr list`"))
             }
         }
     }
@@ -271,7 +290,7 @@ mod tests {
             Wrong::unknown(Place::default(), "field", "factor", known).hint.unwrap()
         };
         assert!(hint(40).ends_with("k38, k39"));
-        assert!(hint(200).starts_with("200 are known, such as k0, k1, k2;"));
+        assert!(hint(200).starts_with("there are 200 valid names, such as k0, k1, k2;"));
     }
 
     #[test]

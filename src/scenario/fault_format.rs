@@ -8,28 +8,32 @@ use super::format::{BANDWIDTH, NAME, NAMES};
 use super::shape::{Field, Names, Shape};
 
 const GROUP: Shape = Shape::Text(
-    "whom: a selector, a role, a process, \"everything\", \"servers\", or \"host:\", \"rack:\", \
-     \"site:\", \"region:\", \"domain:\" and a name; a role@whom; of a target with a trigger also \
-     \"actor\"",
+    "a selector, role, process, \"everything\", \"servers\", \"host:NAME\", \"rack:NAME\", \
+     \"site:NAME\", \"region:NAME\", \"domain:NAME\", \"ROLE@TARGET\", or \"actor\" (the process \
+     that fired the trigger)",
 );
 const GROUPS: Shape = Shape::Either(&[GROUP, Shape::List(&GROUP)]);
 
 const TRIGGER: &[Field] = &[
-    Field::may("mark", Shape::Name(Names::Mark), "a protocol step"),
-    Field::may("note", Shape::Name(Names::Note), "a note in the history"),
-    Field::may("claimed", ROLE_STATE, "a process takes this role"),
-    Field::may("lost", ROLE_STATE, "a process gives this role up, or ends in it"),
-    Field::may("over", Shape::OneOf(&["others"]), "every other fault of the plan is over"),
-    Field::may("nth", Shape::Count, "which time after the warm-up; 1"),
-    Field::may("since", Shape::Span, "counted from this time of the clock on; 0s"),
-    Field::may("before", Shape::Span, "else it never strikes, or ends then; no limit"),
-    Field::may("by", GROUP, "by whom; anybody"),
-    Field::may("after", Shape::Span, "how long after it; 0s"),
+    Field::may("mark", Shape::Name(Names::Mark), "fires when a process reaches this tracepoint"),
+    Field::may("note", Shape::Name(Names::Note), "fires when this event is recorded"),
+    Field::may("claimed", ROLE_STATE, "fires when a process enters this state"),
+    Field::may("lost", ROLE_STATE, "fires when a process leaves this state or exits in it"),
+    Field::may("over", Shape::OneOf(&["others"]), "fires when all other faults have ended"),
+    Field::may("nth", Shape::Count, "fire on this occurrence after the warm-up; default: 1"),
+    Field::may("since", Shape::Span, "count occurrences from this scenario time; default: 0s"),
+    Field::may(
+        "before",
+        Shape::Span,
+        "deadline at which `on` skips the fault and `until` ends it; default: none",
+    ),
+    Field::may("by", GROUP, "count only occurrences in these processes; default: all"),
+    Field::may("after", Shape::Span, "delay after the trigger fires; default: 0s"),
     Field::may(
         "effects",
         Shape::Count,
-        "of a mark, for kill and power-loss: the target that passes it dies within that step, \
-         after so many further effects",
+        "kill, power-loss: crash the target in the step that reaches the tracepoint, after this \
+         many further effects (such as sends and disk writes)",
     ),
 ];
 
@@ -72,90 +76,117 @@ pub const KINDS: &[&str] = &[
 ];
 
 pub(super) const FAULT: &[Field] = &[
-    Field::may("name", NAME, "unique; kind and target if left out"),
-    Field::must("kind", Shape::OneOf(KINDS), "what is done"),
-    Field::may("target", GROUP, "whom; a command says that itself"),
-    Field::may("pick", Shape::OneOf(&["newest", "oldest", "first", "all"]), "if several; newest"),
-    Field::may("at", Shape::Span, "time of the scenario's clock"),
-    Field::may("within", Shape::Span, "and up to so much later, drawn for each run; 0s"),
-    Field::may("on", Shape::Table(TRIGGER), "or a trigger"),
-    Field::may("for", Shape::Span, "how long"),
+    Field::may("name", NAME, "unique name; default: derived from the kind and target"),
+    Field::must("kind", Shape::OneOf(KINDS), "the type of fault; see `hadr list faults`"),
+    Field::may("target", GROUP, "processes or hosts to affect; optional for admin"),
+    Field::may(
+        "pick",
+        Shape::OneOf(&["newest", "oldest", "first", "all"]),
+        "which process to affect if the selector matches several; default: newest",
+    ),
+    Field::may("at", Shape::Span, "scenario time at which the fault is injected"),
+    Field::may("within", Shape::Span, "maximum extra delay, random in each run; default: 0s"),
+    Field::may("on", Shape::Table(TRIGGER), "trigger that injects the fault; excludes `at`"),
+    Field::may("for", Shape::Span, "duration of the fault"),
     Field::may(
         "until",
         Shape::Either(&[Shape::OneOf(&["never", "tolerated"]), Shape::Table(TRIGGER)]),
-        "or until a trigger, or \"never\"",
+        "trigger that ends the fault, or \"never\" or \"tolerated\"; excludes `for`",
     ),
-    Field::may("give_up", Shape::Span, "how long it waits for a target that nobody is; 60s"),
-    Field::may("from", GROUPS, "of a cut and the like: the other side; restore: whose volume"),
-    Field::may("except", GROUPS, "of a cut and the like: who is spared on the other side"),
+    Field::may(
+        "give_up",
+        Shape::Span,
+        "how long to wait for `target` to match before skipping the fault; default: 60s",
+    ),
+    Field::may(
+        "from",
+        GROUPS,
+        "network faults: the other side; restore: the process whose volume is copied",
+    ),
+    Field::may("except", GROUPS, "network faults: members of `from` that are not affected"),
     Field::may(
         "direction",
         Shape::OneOf(&["both", "outgoing", "incoming"]),
-        "of a cut and the like: which packets suffer, seen from the target; both",
+        "network faults: affected traffic, relative to the target; default: both",
     ),
-    Field::may("down", Shape::Span, "flap: cut for; restart: each is down for"),
-    Field::may("up", Shape::Span, "flap: whole in between for"),
+    Field::may(
+        "down",
+        Shape::Span,
+        "flap: duration of each partition; restart: downtime of each process",
+    ),
+    Field::may("up", Shape::Span, "flap: time between partitions"),
     Field::may(
         "pause",
         Shape::Span,
-        "restart: from the start of one to the stop of the next; swizzle: between two hosts",
+        "restart: delay from starting one process to stopping the next; swizzle: delay between \
+         hosts",
     ),
     Field::may(
         "shape",
         Shape::OneOf(&["one", "halves", "bridge", "ring"]),
-        "partition: who still sees whom",
+        "partition: how the hosts are split",
     ),
     Field::may(
         "share",
         Shape::Amount("a fraction such as 0.01"),
-        "loss, duplication: of how many packets",
+        "loss, duplication: fraction of packets affected",
     ),
-    Field::may("jitter", Shape::Span, "delay: and up to so much more, drawn; 0s"),
-    Field::may("bandwidth", BANDWIDTH, "throttle: bytes a second, each way"),
+    Field::may("jitter", Shape::Span, "delay: maximum random extra latency; default: 0s"),
+    Field::may("bandwidth", BANDWIDTH, "throttle: bytes per second in each direction"),
     Field::may(
         "message",
         Shape::Name(Names::Message),
-        "message-late, message-lost: which kind; or any, of requests and replies alike",
+        "message-late, message-lost: message type; \"any\" matches all requests and replies",
     ),
     Field::may(
         "part",
         Shape::OneOf(&["request", "reply"]),
-        "message-late, message-lost: the message itself, or the answer to it; request",
+        "message-late, message-lost: affect the request or its reply; default: request",
     ),
     Field::may(
         "nth",
         Shape::Count,
-        "message-late, message-lost: only that one, and then there is no end; each",
+        "message-late, message-lost: affect only this occurrence; excludes `for` and `until`; \
+         default: every occurrence",
     ),
     Field::may(
         "more",
         Shape::Count,
-        "message-late, message-lost: and so many of any kind that go its way behind the nth; 0",
+        "message-late, message-lost: also affect this many messages of any type that follow the \
+         nth on the same route; default: 0",
     ),
     Field::may(
         "files",
         Shape::Text("a kind of file"),
-        "disk-wipe: only those of this kind, `snapshot` say",
+        "disk-wipe: erase only this kind of file, such as `snapshot`",
     ),
-    Field::may("records", Shape::Count, "disk-corrupt: how many of the last ones; 1"),
+    Field::may(
+        "records",
+        Shape::Count,
+        "disk-corrupt: number of records at the end of the log; default: 1",
+    ),
     Field::may(
         "times",
         Shape::Count,
-        "cpu-slow, disk-slow: how many times longer work takes; surge: users call more often",
+        "cpu-slow, disk-slow: slowdown factor; surge: request rate multiplier",
     ),
     Field::may(
         "by",
         Shape::SignedSpan,
-        "clock-jump: how far, forward or back; delay, message-late: how late",
+        "clock-jump: offset, positive or negative; delay, message-late: added latency",
     ),
     Field::may(
         "ppm",
-        Shape::Amount("a whole number, perhaps below zero"),
-        "clock-drift: so many millionths faster, or slower",
+        Shape::Amount("a positive or negative whole number"),
+        "clock-drift: drift in parts per million; negative values slow the clock",
     ),
-    Field::may("command", Shape::Name(Names::Command), "admin: which command"),
-    Field::may("arguments", NAMES, "admin: its arguments"),
-    Field::may("taken", Shape::Span, "restore: its own volume as it was at this time"),
-    Field::may("key", Shape::Text("a key of the target's configuration"), "typo: which line"),
-    Field::may("value", Shape::Scalar, "typo: what it says now"),
+    Field::may("command", Shape::Name(Names::Command), "admin: the operator command to run"),
+    Field::may("arguments", NAMES, "admin: arguments of the command"),
+    Field::may("taken", Shape::Span, "restore: use the target's own volume as of this time"),
+    Field::may(
+        "key",
+        Shape::Text("a key of the target's configuration"),
+        "misconfigure: the key to change",
+    ),
+    Field::may("value", Shape::Scalar, "misconfigure: the new value"),
 ];

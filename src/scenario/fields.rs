@@ -57,7 +57,8 @@ impl<'a> Fields<'a> {
             return Ok(0);
         }
         match parse_bytes(&text) {
-            Ok(0) => Err(Wrong::at(node.place, "a bandwidth of nothing").hint("cut it instead")),
+            Ok(0) => Err(Wrong::at(node.place, "bandwidth must be greater than zero")
+                .hint("use a network-partition fault to block all traffic")),
             Ok(bytes) => Ok(bytes),
             Err(why) => Err(Wrong::at(node.place, why)),
         }
@@ -77,7 +78,7 @@ impl<'a> Fields<'a> {
         let text = node.scalar().unwrap_or_default();
         match Millionths::parse(&text, Unit::Plain) {
             Ok(Millionths(ppm)) if ppm <= 1_000_000 => Ok(ppm),
-            Ok(_) => Err(Wrong::at(node.place, "a fraction above 1")),
+            Ok(_) => Err(Wrong::at(node.place, "expected a fraction from 0 to 1")),
             Err(why) => Err(Wrong::at(node.place, why)),
         }
     }

@@ -11,6 +11,7 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 
 use super::model::{Placed, Scenario};
+use super::spelling::serde_error;
 use crate::engine::config::parse_span;
 use crate::engine::time::SimDuration;
 use crate::faults::{Direction, Group, Kind, Reach};
@@ -33,6 +34,7 @@ struct File {
 pub struct Hazard {
     /// For tables.
     pub name: String,
+    #[serde(rename = "scope", alias = "of")]
     of: Extent,
     kind: Harm,
     /// Mean time from a repair of one place to its next failure.
@@ -59,6 +61,7 @@ enum Extent {
 #[serde(rename_all = "kebab-case")]
 enum Harm {
     PowerLoss,
+    #[serde(rename = "network-partition", alias = "cut")]
     Cut,
 }
 
@@ -90,7 +93,7 @@ impl Hazard {
     /// What is wrong, with its line.
     pub fn read(text: &str) -> Result<Vec<Hazard>, String> {
         let file = toml::from_str::<File>(text);
-        Ok(file.map_err(|error| error.to_string().trim_end().to_string())?.hazard)
+        Ok(file.map_err(|error| serde_error("hazards", &error))?.hazard)
     }
 
     /// What it does to a place.

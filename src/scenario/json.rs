@@ -30,7 +30,7 @@ pub fn read_json(source: usize, text: &str) -> Result<Node, Wrong> {
     reader.skip_blanks();
     match reader.peek() {
         None => Ok(root),
-        Some(_) => Err(reader.expected("nothing after the object")),
+        Some(_) => Err(reader.expected("the end of the file after the object")),
     }
 }
 
@@ -55,7 +55,7 @@ impl Reader<'_> {
     fn node(&mut self, depth: usize) -> Result<Node, Wrong> {
         let place = self.place();
         if depth > DEPTH_MAX {
-            return Err(Wrong::at(place, format!("nested deeper than {DEPTH_MAX}")));
+            return Err(Wrong::at(place, format!("nested deeper than {DEPTH_MAX} levels")));
         }
         let value = match self.peek() {
             Some(b'{') => self.object(depth)?,
@@ -88,7 +88,7 @@ impl Reader<'_> {
             self.skip_blanks();
             let node = self.node(depth + 1)?;
             if table.insert(name.clone(), Entry { place, node }).is_some() {
-                return Err(Wrong::at(place, format!("\"{name}\" stands here twice")));
+                return Err(Wrong::at(place, format!("duplicate key \"{name}\"; remove one")));
             }
             if self.closed(b'}') {
                 return Ok(Value::Table(table));
@@ -127,7 +127,7 @@ impl Reader<'_> {
         let literal = self.text.get(self.offset..=end).unwrap_or_default();
         self.offset = (end + 1).min(self.text.len());
         serde_json::from_str(literal)
-            .map_err(|_| Wrong::at(place, "expected a text in double quotes, as JSON writes it"))
+            .map_err(|_| Wrong::at(place, "expected a valid JSON string in double quotes"))
     }
 
     fn number(&mut self) -> Result<Value, Wrong> {
@@ -138,7 +138,7 @@ impl Reader<'_> {
         self.offset += literal.len();
         match serde_json::from_str::<serde_json::Number>(literal) {
             Ok(_) => Ok(Value::Number(literal.to_string())),
-            Err(_) => Err(Wrong::at(place, "expected a number, as JSON writes it")),
+            Err(_) => Err(Wrong::at(place, "expected a valid JSON number")),
         }
     }
 
@@ -150,7 +150,7 @@ impl Reader<'_> {
             }
         }
         if self.text[self.offset..].starts_with("null") {
-            return Err(Wrong::at(self.place(), "null says nothing").hint("leave the field out"));
+            return Err(Wrong::at(self.place(), "null is not supported").hint("omit the field"));
         }
         Err(self.expected("a value"))
     }
@@ -184,7 +184,7 @@ impl Reader<'_> {
     }
 
     fn expected(&self, what: &str) -> Wrong {
-        Wrong::at(self.place(), format!("not JSON: expected {what}"))
+        Wrong::at(self.place(), format!("invalid JSON: expected {what}"))
     }
 }
 
@@ -212,6 +212,6 @@ mod tests {
             assert_eq!(read_json(0, text).unwrap_err().place.offset, offset, "{text}");
         }
         let deep = format!("{{\"a\": {}", "[".repeat(10_000));
-        assert_eq!(read_json(0, &deep).unwrap_err().claim, "nested deeper than 64");
+        assert_eq!(read_json(0, &deep).unwrap_err().claim, "nested deeper than 64 levels");
     }
 }

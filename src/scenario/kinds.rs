@@ -4,6 +4,7 @@
 //! Never here: whom it strikes and when (`plan`).
 //! Modelled on: STYLE rule 18.
 
+use super::aliases::standard_name;
 use super::complaint::{Wrong, shortened};
 use super::fields::Fields;
 use super::plan::PlanReader;
@@ -59,10 +60,11 @@ impl PlanReader<'_> {
         let rows = families.flat_map(|family| self.words.keys_of(family)).collect();
         let (name, text) = (key.text().unwrap_or_default(), value.scalar().unwrap_or_default());
         let Some(found) = find(&rows, name) else {
-            return Err(Wrong::unknown(key.place, "key", name, rows.keys().copied()));
+            return Err(Wrong::unknown_in("keys", key.place, "key", name, rows.keys().copied()));
         };
         found.key.check(&text).map_err(|why| {
-            let hint = "a daemon that cannot read its configuration does not start: use `kill`";
+            let name = standard_name("keys", name);
+            let hint = "to simulate a daemon that cannot start with an invalid value, use `kill`";
             Wrong::at(value.place, format!("{name}: {}", shortened(&why))).hint(hint)
         })?;
         Ok(Kind::Typo { key: found.name, value: text })
@@ -71,18 +73,18 @@ impl PlanReader<'_> {
     pub(super) fn kind(&self, fields: Fields<'_>) -> Result<Kind, Wrong> {
         let node = fields.node("kind").expect("the shape demands it");
         let name = node.text().unwrap_or_default();
-        let own = own_fields(name);
+        let (own, label) = (own_fields(name), standard_name("faults", name));
         for (field, entry) in fields.0.table().into_iter().flatten() {
             if !COMMON.contains(&field.as_str()) && !own.contains(&field.as_str()) {
-                let wrong = Wrong::at(entry.place, format!("`{name}` takes no `{field}`"));
+                let wrong = Wrong::at(entry.place, format!("`{label}` does not accept `{field}`"));
                 return Err(match own {
                     [] => wrong,
-                    own => wrong.hint(format!("it takes {}", own.join(", "))),
+                    own => wrong.hint(format!("its own fields are: {}", own.join(", "))),
                 });
             }
         }
         let missing = |field: &str, example: &str| {
-            Wrong::at(node.place, format!("`{name}` needs `{field}`")).hint(example)
+            Wrong::at(node.place, format!("`{label}` needs `{field}`")).hint(example)
         };
         let span =
             |field: &str, example: &str| fields.span(field).ok_or_else(|| missing(field, example));
@@ -100,8 +102,8 @@ impl PlanReader<'_> {
                 let (down, up) = (span("down", "down = \"2s\"")?, span("up", "up = \"3s\"")?);
                 if down.saturating_add(up) < FLAP_MIN {
                     let wrong =
-                        Wrong::at(node.place, "expected `down` and `up` of 1ms together, or more");
-                    return Err(wrong.hint("what flaps faster is `loss`"));
+                        Wrong::at(node.place, "`down` and `up` must add up to at least 1ms");
+                    return Err(wrong.hint("use kind = \"loss\" for faster flapping"));
                 }
                 Kind::Flap { reach: self.reach(fields)?, down, up }
             }
@@ -172,8 +174,9 @@ impl PlanReader<'_> {
                 let node = needed("ppm", "ppm = -200")?;
                 let ppm = node.scalar().and_then(|text| text.parse::<i32>().ok());
                 let sane = |ppm: &i32| *ppm != 0 && ppm.saturating_abs() <= DRIFT_PPM_MAX;
-                let claim =
-                    || format!("expected a number from -{DRIFT_PPM_MAX} to {DRIFT_PPM_MAX}, not 0");
+                let claim = || {
+                    format!("expected a non-zero number from -{DRIFT_PPM_MAX} to {DRIFT_PPM_MAX}")
+                };
                 let ppm = ppm.filter(sane).ok_or_else(|| Wrong::at(node.place, claim()))?;
                 Kind::ClockDrift { ppm }
             }
@@ -183,8 +186,14 @@ impl PlanReader<'_> {
                 needed("value", "value = 1000")?,
             )?,
             "admin" => {
-                let known = || self.words.commands.iter().map(|command| command.name);
-                let example = || format!("known: {}", known().collect::<Vec<_>>().join(", "));
+                let known = || {
+                    self.words
+                        .commands
+                        .iter()
+                        .map(|command| standard_name("commands", command.name))
+                };
+                let example =
+                    || format!("expected one of: {}", known().collect::<Vec<_>>().join(", "));
                 let command = fields.text("command");
                 let command = command.ok_or_else(|| missing("command", &example()))?.to_string();
                 let arguments = fields.items("arguments").iter().filter_map(Node::text);
@@ -192,7 +201,10 @@ impl PlanReader<'_> {
             }
             "restore" => {
                 if let Some(second) = fields.items("from").get(1) {
-                    return Err(Wrong::at(second.place, "a copy is of one process"));
+                    return Err(Wrong::at(
+                        second.place,
+                        "`restore` accepts only one process in `from`",
+                    ));
                 }
                 Kind::Restore(match (fields.items("from").first(), fields.node("taken")) {
                     (Some(from), None) => Backup::Of(self.group(from)?),
@@ -200,13 +212,13 @@ impl PlanReader<'_> {
                     (None, None) => {
                         return Err(missing(
                             "from",
-                            "from = \"snn1\", or taken = \"30s\": its own",
+                            "from = \"snn1\", or taken = \"30s\" for the target's own backup",
                         ));
                     }
                     (Some(_), Some(taken)) => {
                         return Err(Wrong::at(
                             taken.place,
-                            "a copy has `from` or `taken`, not both",
+                            "set either `from` or `taken`, not both",
                         ));
                     }
                 })
@@ -220,10 +232,10 @@ impl PlanReader<'_> {
         let Some(node) = fields.node("files") else { return Ok(None) };
         let known: Vec<&str> = self.words.parts.iter().map(|part| part.files).collect();
         let named = node.text().filter(|files| known.contains(files));
-        let wrong = || Wrong::at(node.place, "no system loses such files alone");
+        let wrong = || Wrong::at(node.place, "this kind of file cannot be wiped separately");
         named
             .map(|files| Some(files.to_string()))
-            .ok_or_else(|| wrong().hint(format!("known: {}", known.join(", "))))
+            .ok_or_else(|| wrong().hint(format!("expected one of: {}", known.join(", "))))
     }
 
     fn reach(&self, fields: Fields<'_>) -> Result<Reach, Wrong> {
@@ -234,7 +246,8 @@ impl PlanReader<'_> {
         match fields.node("from") {
             None => from.push(Group::Everything),
             Some(node) if from.is_empty() => {
-                return Err(Wrong::at(node.place, "from whom?").hint("without `from`: everybody"));
+                return Err(Wrong::at(node.place, "`from` is empty")
+                    .hint("omit it to affect traffic with all other hosts"));
             }
             Some(_) => {}
         }
@@ -256,9 +269,10 @@ fn impairment<'a>(
     let share = || {
         let node = needed("share", "share = 0.1")?;
         match fields.fraction_ppm("share", 0)? {
-            0 => Err(Wrong::at(node.place, "a share of nothing")),
+            0 => Err(Wrong::at(node.place, "`share` must be greater than zero")),
             1_000_000 if name == "loss" => {
-                Err(Wrong::at(node.place, "nothing is left").hint("kind = \"cut\""))
+                Err(Wrong::at(node.place, "`loss` needs a `share` below 1")
+                    .hint("use kind = \"network-partition\" to drop all packets"))
             }
             ppm => Ok(ppm),
         }
@@ -273,7 +287,7 @@ fn impairment<'a>(
         _ => {
             let node = needed("bandwidth", "bandwidth = \"1m\"")?;
             match fields.bandwidth("bandwidth", 0)? {
-                0 => return Err(Wrong::at(node.place, "without a limit nothing happens")),
+                0 => return Err(Wrong::at(node.place, "`throttle` needs a finite `bandwidth`")),
                 bytes_s => Impairment::Narrow { bytes_s },
             }
         }
@@ -282,5 +296,5 @@ fn impairment<'a>(
 
 fn late_by(node: &Node) -> Result<SimDuration, Wrong> {
     let text = node.text().unwrap_or_default();
-    parse_span(text, None).map_err(|_| Wrong::at(node.place, "nothing comes before it was sent"))
+    parse_span(text, None).map_err(|_| Wrong::at(node.place, "a delay must not be negative"))
 }

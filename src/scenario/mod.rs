@@ -4,6 +4,7 @@
 //! Never here: running anything.
 //! Modelled on: rust-analyzer's configuration, miette's spans.
 
+pub(crate) mod aliases;
 pub mod bounds;
 pub mod cities;
 pub mod complaint;
@@ -26,6 +27,7 @@ mod settings;
 pub mod shape;
 mod smaller;
 pub mod source;
+mod spelling;
 mod suffix;
 mod topology;
 pub mod tree;

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use super::aliases::internal_name;
 use crate::engine::config::{Config, Profile};
 use crate::engine::distributions::Latency;
 use crate::engine::time::SimDuration;
@@ -258,7 +259,7 @@ impl Settings {
         let rest = set.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
         let key = rest.and_then(|(_section, rest)| Some(rest.split_once('=')?.0));
         self.overrides.iter().filter_map(move |(name, written)| {
-            let key = key.filter(|key| written.keys.contains_key(*key))?;
+            let key = key.filter(|key| written.keys.contains_key(internal_name("keys", key)))?;
             Some(format!("override.{name}.{key}"))
         })
     }

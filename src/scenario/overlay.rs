@@ -9,6 +9,7 @@
 
 use super::complaint::{Complaint, Sources};
 use super::source::{FileReader, read_tree};
+use super::spelling::Spelling;
 use super::tree::{Node, Table, Value};
 use super::written::text;
 
@@ -29,10 +30,12 @@ pub fn overlay(
     reader: &dyn FileReader,
 ) -> Result<String, Complaint> {
     let read = |sets| {
-        let root = read_tree(file, sets, reader, &mut Sources::default())?;
+        let mut sources = Sources::default();
+        let root = read_tree(file, sets, reader, &mut sources)?;
+        let root = Spelling::Standard.tree(root, &[]).map_err(|error| sources.complaint(error))?;
         let mut table = root.table().cloned().unwrap_or_default();
         table.retain(|name, _| !OWN.contains(&name.as_str()));
-        Ok(table)
+        Ok::<_, Complaint>(table)
     };
     let (mut under, over) = (read(&[])?, read(sets)?);
     under.retain(|name, _| name != KEPT);
@@ -40,7 +43,7 @@ pub fn overlay(
         true => format!("include = {}\n{}", text(include), changes("", &under, &over)),
         false => {
             let why =
-                "# All of its design stands here, and is mended here: --set took a part away.";
+                "# --set removed part of the design, so this is a full copy. Make any fixes here.";
             format!("{why}\n{}", changes("", &Table::new(), &over))
         }
     })

@@ -4,6 +4,7 @@
 //! Never here: who answers to a name when the fault strikes.
 //! Modelled on: STYLE rule 18.
 
+use super::aliases::standard_name;
 use super::complaint::{Place, Wrong};
 use super::fields::Fields;
 use super::model::Topology;
@@ -42,7 +43,7 @@ impl PlanReader<'_> {
             let taken = |name: &str| faults.iter().any(|fault| fault.name == name);
             if taken(&fault.name) {
                 if let Some(name) = fields.node("name") {
-                    return Err(Wrong::at(name.place, "another fault has this name"));
+                    return Err(Wrong::at(name.place, "duplicate fault name; choose a unique one"));
                 }
                 let numbered = |n: usize| format!("{} {n}", fault.name);
                 let free = (2..).map(numbered).find(|name| !taken(name));
@@ -59,7 +60,12 @@ impl PlanReader<'_> {
             Some(node) if node.text() == Some("actor") => actor(node, fields)?,
             Some(node) => self.group(node)?,
             None if matches!(kind, Kind::Admin { .. }) => Group::Everything,
-            None => return Err(Wrong::at(fields.0.place, "\"target\" is missing: whom")),
+            None => {
+                return Err(Wrong::at(
+                    fields.0.place,
+                    "missing required field \"target\" (the processes or hosts to affect)",
+                ));
+            }
         };
         let pick = match fields.text("pick") {
             Some("oldest") => Pick::Oldest,
@@ -70,8 +76,9 @@ impl PlanReader<'_> {
         if let Some(node) =
             fields.node("pick").filter(|_| is_struck_whole(&of, self.words) && pick != Pick::All)
         {
-            let claim = format!("`pick` chooses nobody: all of {} would be struck", of.phrase());
-            return Err(Wrong::at(node.place, claim).hint("name a process, or a selector of one"));
+            let claim = format!("`pick` has no effect: the fault affects all of {}", of.phrase());
+            return Err(Wrong::at(node.place, claim)
+                .hint("remove `pick`, or target a process or a single-process selector"));
         }
         let when = match (fields.node("at"), fields.node("on")) {
             (Some(_), None) => When::at(fields.span("at").unwrap_or_default()),
@@ -84,15 +91,15 @@ impl PlanReader<'_> {
                 When { window: Self::window(on)?, ..when }
             }
             (None, None) => {
-                let wrong = Wrong::at(fields.0.place, "when? a fault has `at` or `on`");
-                return Err(wrong.hint("at = \"60s\", or on = { mark = … }"));
+                let wrong = Wrong::at(fields.0.place, "the fault has no start time or trigger");
+                return Err(wrong.hint("add at = \"60s\" or on = { tracepoint = … }"));
             }
             (Some(_), Some(on)) => {
-                return Err(Wrong::at(on.place, "a fault has `at` or `on`, not both"));
+                return Err(Wrong::at(on.place, "set either `at` or `on`, not both"));
             }
         };
         if let (Trigger::Step { .. }, Some(node)) = (&when.trigger, fields.node("within")) {
-            let claim = "no `within` with `effects`: the target dies in the same instant";
+            let claim = "cannot combine `within` with `effects`: the target crashes immediately";
             return Err(Wrong::at(node.place, claim));
         }
         let when = When { within: fields.span("within").unwrap_or_default(), ..when };
@@ -108,9 +115,13 @@ impl PlanReader<'_> {
         if kind.is_act() {
             return match written.0.or(written.1) {
                 None => Ok(End::Act),
-                Some(node) => {
-                    Err(Wrong::at(node.place, format!("`{}` is an act, without end", kind.name())))
-                }
+                Some(node) => Err(Wrong::at(
+                    node.place,
+                    format!(
+                        "`{}` is a one-off action; remove `for` or `until`",
+                        standard_name("faults", kind.name())
+                    ),
+                )),
             };
         }
         match written {
@@ -118,18 +129,21 @@ impl PlanReader<'_> {
             (None, Some(node)) if node.text() == Some("tolerated") => Ok(End::Tolerated),
             (None, Some(node)) if node.text().is_some() => Ok(End::Never),
             (None, Some(node)) => match Fields(node).node("since") {
-                Some(node) => Err(Wrong::at(node.place, "only `on` has `since`")),
+                Some(node) => {
+                    Err(Wrong::at(node.place, "`since` is allowed in `on`, but not in `until`"))
+                }
                 None => {
                     let when = self.when(Fields(node))?;
                     Ok(End::On(When { window: Self::window(Fields(node))?, ..when }))
                 }
             },
             (None, None) => {
-                let wrong = Wrong::at(fields.0.place, "until when? there is no default");
-                Err(wrong.hint("for = \"20s\", until = \"never\", or until = { mark = … }"))
+                let wrong = Wrong::at(fields.0.place, "the fault has no end");
+                Err(wrong
+                    .hint("add for = \"20s\", until = \"never\" or until = { tracepoint = … }"))
             }
             (Some(_), Some(node)) => {
-                Err(Wrong::at(node.place, "a fault has `for` or `until`, not both"))
+                Err(Wrong::at(node.place, "set either `for` or `until`, not both"))
             }
         }
     }
@@ -138,23 +152,30 @@ impl PlanReader<'_> {
     fn crash_point(fields: Fields<'_>, kind: &Kind) -> Result<When, Wrong> {
         let effects = fields.node("effects").expect("the caller found it");
         if !matches!(kind, Kind::Kill | Kind::PowerLoss) {
-            let claim = format!("`{}` does not strike in the middle of a step", kind.name());
-            return Err(Wrong::at(effects.place, claim).hint("kill and power-loss do"));
+            let claim =
+                format!("`{}` does not support `effects`", standard_name("faults", kind.name()));
+            return Err(Wrong::at(effects.place, claim).hint("use kill or power-loss"));
         }
         let Some(mark) = fields.text("mark") else {
-            let wrong = Wrong::at(effects.place, "`effects` are counted from a `mark`");
-            return Err(wrong.hint("on = { mark = \"engine/disk-write\", nth = 3, effects = 0 }"));
+            let wrong = Wrong::at(effects.place, "`effects` needs a `tracepoint`");
+            return Err(
+                wrong.hint("on = { tracepoint = \"engine/disk-write\", nth = 3, effects = 0 }")
+            );
         };
         for (other, why) in [
-            ("by", "the target itself passes the mark"),
-            ("after", "the target dies in the same instant"),
-            ("note", "a trigger has one of mark, note"),
-            ("claimed", "a trigger has one of mark, claimed"),
-            ("lost", "a trigger has one of mark, lost"),
-            ("over", "a trigger has one of mark, over"),
+            ("by", "the tracepoint is always counted in the target"),
+            ("after", "the target crashes immediately"),
+            ("note", "the tracepoint must be the only trigger"),
+            ("claimed", "the tracepoint must be the only trigger"),
+            ("lost", "the tracepoint must be the only trigger"),
+            ("over", "the tracepoint must be the only trigger"),
         ] {
             if let Some(node) = fields.node(other) {
-                return Err(Wrong::at(node.place, format!("no `{other}` with `effects`: {why}")));
+                let other = standard_name("fields", other);
+                return Err(Wrong::at(
+                    node.place,
+                    format!("cannot combine `{other}` with `effects`: {why}"),
+                ));
             }
         }
         let nth = fields.count_in("nth", 1, 1..=1_000_000)?;
@@ -169,7 +190,7 @@ impl PlanReader<'_> {
         let before = fields.span("before");
         match (before, fields.node("before")) {
             (Some(before), Some(node)) if before <= since => {
-                Err(Wrong::at(node.place, "`before` must lie after `since`"))
+                Err(Wrong::at(node.place, "`before` must be later than `since`"))
             }
             _ => Ok(Window { since, before }),
         }
@@ -177,10 +198,7 @@ impl PlanReader<'_> {
 
     fn when(&self, fields: Fields<'_>) -> Result<When, Wrong> {
         if let Some(node) = fields.node("effects") {
-            return Err(Wrong::at(
-                node.place,
-                "`effects` tell how a fault strikes, not how it ends",
-            ));
+            return Err(Wrong::at(node.place, "`effects` is allowed in `on`, but not in `until`"));
         }
         let nth = fields.count_in("nth", 1, 1..=1_000_000)?;
         let by = || fields.node("by").map(|node| self.group(node)).transpose();
@@ -188,7 +206,8 @@ impl PlanReader<'_> {
         let sources = ["mark", "note", "claimed", "lost", "over"];
         let mut written = sources.into_iter().filter_map(|name| Some((name, fields.text(name)?)));
         let (Some((source, text)), None) = (written.next(), written.next()) else {
-            let claim = format!("a trigger has one of {}", sources.join(", "));
+            let sources = sources.map(|source| standard_name("fields", source));
+            let claim = format!("a trigger needs exactly one of {}", sources.join(", "));
             return Err(Wrong::at(fields.0.place, claim));
         };
         let role = || ROLES.iter().find(|role| role.name() == text).copied();
@@ -200,8 +219,8 @@ impl PlanReader<'_> {
             "lost" => Trigger::RoleLost { role: role(), nth, by: by()? },
             _ => {
                 if let Some(node) = fields.node("nth").or(fields.node("by")) {
-                    let claim = "the others are over once, and by nobody";
-                    return Err(Wrong::at(node.place, claim).hint("leave nth and by out"));
+                    let claim = "`nth` and `by` do not apply to `over`";
+                    return Err(Wrong::at(node.place, claim).hint("remove them"));
                 }
                 Trigger::OthersOver
             }
@@ -260,7 +279,7 @@ impl PlanReader<'_> {
                 ),
                 other => {
                     let kinds = ["host", "rack", "site", "region", "region-of", "domain"];
-                    return Err(Wrong::unknown(place, "kind of place", other, kinds));
+                    return Err(Wrong::unknown(place, "target prefix", other, kinds));
                 }
             };
             return match known {
@@ -275,7 +294,10 @@ impl PlanReader<'_> {
         if let Some(needed) = selector.map(|selector| selector.role).or(role) {
             let lacking = self.topology.is_some() && processes().all(|p| p.role != needed);
             if lacking {
-                return Err(Wrong::at(place, format!("no process is a {needed} here")));
+                return Err(Wrong::at(
+                    place,
+                    format!("the topology has no {needed}; add one or change the target"),
+                ));
             }
             let group = if selector.is_some() { Group::Selector } else { Group::Role };
             return Ok(group(owned(text)));
@@ -295,10 +317,11 @@ impl PlanReader<'_> {
 fn actor(node: &Node, fields: Fields<'_>) -> Result<Group, Wrong> {
     let wrong = |claim: &str, hint: &str| Err(Wrong::at(node.place, claim).hint(hint));
     match fields.node("on") {
-        None => wrong("nobody sets off what strikes on the clock", "on = { mark = … }"),
-        Some(on) if on.get("effects").is_some() => {
-            wrong("with `effects` it is the target that passes the mark", "target = \"everything\"")
-        }
+        None => wrong("target \"actor\" needs a trigger", "add on = { tracepoint = … }"),
+        Some(on) if on.get("effects").is_some() => wrong(
+            "cannot combine target \"actor\" with `effects`",
+            "use target = \"everything\" to crash whichever process reaches the tracepoint",
+        ),
         Some(_) => Ok(Group::Actor),
     }
 }

@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::aliases::standard_name;
 use super::bounds::{read_bound, read_measure, read_objective};
 use super::complaint::{Complaint, Place, Sources, Wrong, shortened};
 use super::fields::Fields;
@@ -19,6 +20,7 @@ use super::said::{Said, said_in};
 use super::settings::{Unused, read_settings};
 use super::shape::Shape;
 use super::source::{FileReader, SET, read_tree};
+use super::spelling::Spelling;
 use super::topology::Builder;
 use super::tree::{Node, Value};
 use super::vocabulary::Vocabulary;
@@ -86,9 +88,12 @@ pub fn load(
     let is_set_anew = |one: &Unused| one.overruled_by.is_some_and(|(_, place)| is_set(place));
     unused.retain(|one| !is_set_anew(one));
     if let Some(Unused { key, place, overruled_by }) = unused.iter().find(|one| is_set(one.place)) {
-        let claim = format!("no model reads \"{}\": it would change nothing", shortened(key));
+        let claim = format!(
+            "no model uses the key \"{}\", so setting it has no effect",
+            shortened(standard_name("keys", key))
+        );
         let hint = overruled_by.map_or("see `hadr list keys`".to_string(), |(section, _)| {
-            format!("[config.{section}] has it too, and wins: set it there")
+            format!("[config.{section}] overrides this key; set it there instead")
         });
         return Err(sources.complaint(Wrong::at(*place, claim).hint(hint)));
     }
@@ -97,9 +102,9 @@ pub fn load(
         .map(|Unused { key, place, overruled_by }| {
             let (line, _) = sources.line_and_column(*place);
             let why =
-                overruled_by.map(|(section, _)| format!(", which [config.{section}] overrules"));
+                overruled_by.map(|(section, _)| format!(", overridden by [config.{section}]"));
             let (file, why) = (sources.name(place.source), why.unwrap_or_default());
-            format!("{file}:{line}: {}{why}", shortened(key))
+            format!("{file}:{line}: {}{why}", shortened(standard_name("keys", key)))
         })
         .collect();
     let said = said_in(&root, &sources, words);
@@ -120,15 +125,18 @@ fn read_root(
         let mut stray =
             stray.filter(|(name, _)| !["name", "about", "fault", "every"].contains(&name.as_str()));
         if fields.node("fault").is_none() || stray.next().is_some() {
-            let wrong = Wrong::at(root.place, "no [topology]: nothing can run");
-            return Err(wrong.hint("a file with nothing but faults is a disaster, for `compare`"));
+            let wrong = Wrong::at(root.place, "[topology] is missing");
+            return Err(wrong.hint(
+                "add it, or keep only name, about, every and [[fault]] to define a disaster",
+            ));
         }
         let faults = PlanReader { words, topology: None }.read(fields.items("fault"))?;
         let every = fields.span("every");
         if let Some(node) = fields.node("every").filter(|_| every < Some(EVERY_MIN)) {
-            let wrong =
-                Wrong::at(node.place, "expected a day or more from one disaster to the next");
-            return Err(wrong.hint("every = \"365d\"; what overlaps is for `hadr years`"));
+            let wrong = Wrong::at(node.place, "`every` must be at least one day");
+            return Err(wrong.hint(
+                "for example, every = \"365d\"; use `hadr years` for failures that may overlap",
+            ));
         }
         return Ok((Document::Disaster(Disaster { name, about, faults, every }), Vec::new()));
     }
@@ -138,8 +146,9 @@ fn read_root(
     let topology = builder.finish()?;
     if topology.processes.is_empty() {
         let place = fields.node("topology").map_or(root.place, |node| node.place);
-        return Err(Wrong::at(place, "no process runs anywhere")
-            .hint("[topology.roles] counts them, [[topology.host]] places them"));
+        return Err(Wrong::at(place, "the topology has no processes").hint(
+            "set counts in [topology.roles], or list roles in `runs` of a [[topology.host]]",
+        ));
     }
     check_loads(fields, &loads, &topology, words)?;
     let (settings, unused) = read_settings(root, &topology.processes, words)?;
@@ -208,11 +217,11 @@ fn read_run(fields: Option<Fields<'_>>) -> Result<RunSpans, Wrong> {
     };
     if run.horizon.is_zero() {
         let place = fields.and_then(|fields| fields.node("horizon")).map(|node| node.place);
-        return Err(Wrong::at(place.unwrap_or_default(), "a run of no time"));
+        return Err(Wrong::at(place.unwrap_or_default(), "`horizon` must be greater than zero"));
     }
     if run.measure_from.is_some_and(|from| run.horizon <= from) {
         let place = fields.and_then(|fields| fields.node("measure_from")).map(|node| node.place);
-        let claim = format!("expected a time before the horizon, {} s", run.horizon);
+        let claim = format!("`measure_from` must be earlier than the horizon ({} s)", run.horizon);
         return Err(Wrong::at(place.unwrap_or_default(), claim));
     }
     Ok(run)
@@ -260,11 +269,11 @@ fn read_load(fields: Fields<'_>, warm_up: SimDuration, words: &Vocabulary) -> Re
     }
     if mix.iter().all(|(_, weight)| *weight == 0) {
         let place = fields.node("mix").map_or(fields.0.place, |node| node.place);
-        return Err(Wrong::at(place, "every weight is zero"));
+        return Err(Wrong::at(place, "at least one weight in `mix` must be above zero"));
     }
     let arrival = match (fields.node("rate"), fields.node("pace")) {
         (Some(_), Some(pace)) => {
-            return Err(Wrong::at(pace.place, "a load has a `rate` or a `pace`, not both"));
+            return Err(Wrong::at(pace.place, "set either `rate` or `pace`, not both"));
         }
         (None, Some(_)) => Arrival::Closed { pace: fields.span("pace").unwrap_or_default() },
         (rate, None) => {
@@ -287,8 +296,8 @@ fn read_load(fields: Fields<'_>, warm_up: SimDuration, words: &Vocabulary) -> Re
 /// `20/s`, `3/m`, `1/10s`: as the mean time between two calls.
 fn read_rate(place: Place, text: &str) -> Result<SimDuration, Wrong> {
     let wrong = || {
-        Wrong::at(place, format!("\"{}\" is no rate", shortened(text)))
-            .hint("such as \"20/s\" or \"3/m\"; at most 1000000000/s")
+        Wrong::at(place, format!("invalid rate \"{}\"", shortened(text)))
+            .hint("use a rate such as \"20/s\" or \"3/m\", up to 1000000000/s")
     };
     let (count, per) = text.split_once('/').ok_or_else(wrong)?;
     let per = per.trim();
@@ -313,7 +322,10 @@ fn check_loads(
         let service = words.service(&load.service).expect("the shape checks services");
         if topology.processes.iter().all(|process| process.role != service.needs) {
             let place = node.get("service").map_or(node.place, |node| node.place);
-            let claim = format!("{} needs a {}, and there is none", service.name, service.needs);
+            let claim = format!(
+                "service {} needs the role {}; add it to the topology",
+                service.name, service.needs
+            );
             return Err(Wrong::at(place, claim));
         }
         let groups = || topology.processes.iter().filter(|process| process.load.is_none());
@@ -337,7 +349,11 @@ fn read_expect(
     for (name, entry) in fields.node("measures").and_then(Node::table).into_iter().flatten() {
         let text = entry.node.scalar().unwrap_or_default();
         let bound = (entry.node.place, text.trim());
-        measures.push(read_measure((entry.place, name), bound, words)?);
+        measures.push(read_measure(
+            (entry.place, &Spelling::Standard.measure(name)),
+            bound,
+            words,
+        )?);
     }
     let mut phases = BTreeMap::new();
     for (name, entry) in fields.node("phases").and_then(Node::table).into_iter().flatten() {
@@ -351,7 +367,7 @@ fn read_expect(
     for (name, entry) in fields.node("moments").and_then(Node::table).into_iter().flatten() {
         if words.notes.iter().all(|note| note.name != name) {
             let known = words.notes.iter().map(|note| note.name);
-            return Err(Wrong::unknown(entry.place, "note", name, known));
+            return Err(Wrong::unknown(entry.place, "event", name, known));
         }
         let text = entry.node.scalar().unwrap_or_default();
         moments.insert(name.clone(), read_bound(entry.node.place, &text, true)?);

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use super::aliases::{internal_name, standard_name};
 use super::complaint::{Place, Wrong, distance};
 use super::model::{Placed, Settings, Written};
 use super::tree::{Entry, Node};
@@ -31,7 +32,7 @@ pub(super) struct Found {
 
 /// Finds the row of a name: itself, an older name, either with a suffix that the row allows.
 pub(super) fn find(rows: &BTreeMap<&'static str, &'static dyn Key>, name: &str) -> Option<Found> {
-    if let Some(key) = rows.get(name) {
+    if let Some(key) = rows.get(internal_name("keys", name)) {
         return Some(Found { key: *key, name: key.name().to_string() });
     }
     let dots = name.char_indices().rev().filter(|(_, c)| *c == '.').map(|(at, _)| at);
@@ -75,7 +76,10 @@ pub(super) fn read_settings(
         if let Some(profile) = written.profile {
             let before = profiles.insert(section.family, profile);
             if before.is_some_and(|before| before != profile) {
-                let claim = format!("another section of {} has another profile", section.family);
+                let claim = format!(
+                    "conflicting profiles; use the same one in all {} sections",
+                    section.family
+                );
                 return Err(Wrong::at(entry.place, claim));
             }
         }
@@ -131,8 +135,10 @@ impl Reader<'_> {
             }
             let Some(found) = find(&rows, name) else {
                 let near = rows.keys().copied().filter(|_| name.len() <= 200);
+                let near = near.flat_map(|known| [known, standard_name("keys", known)]);
                 let near = near.map(|known| (distance(name, known), known)).min();
                 if let Some((0..=2, near)) = near {
+                    let near = standard_name("keys", near);
                     return Err(Wrong::at(entry.place, format!("unknown key \"{name}\""))
                         .hint(format!("did you mean \"{near}\"?")));
                 }
@@ -144,12 +150,13 @@ impl Reader<'_> {
                 continue;
             };
             found.key.check(&text).map_err(|why| {
-                let claim = format!("{}: {}", found.key.name(), super::complaint::shortened(&why));
+                let key = standard_name("keys", found.key.name());
+                let claim = format!("{key}: {}", super::complaint::shortened(&why));
                 Wrong::at(entry.node.place, claim).hint(found.key.meaning())
             })?;
             if written.keys.insert(found.name.clone(), text).is_some() {
-                let claim = format!("\"{name}\" is another name of {}", found.name);
-                return Err(Wrong::at(entry.place, claim).hint("both stand here"));
+                let claim = format!("\"{name}\" is an alias of {}, and both are set", found.name);
+                return Err(Wrong::at(entry.place, claim).hint("remove one"));
             }
             places.push((found.name, entry.place));
         }
@@ -160,6 +167,14 @@ impl Reader<'_> {
         let profiles = self.words.profiles_of(family);
         let found = profiles.iter().find(|profile| profile.0 == text).copied();
         let known = profiles.iter().map(|profile| profile.0);
-        found.ok_or_else(|| Wrong::unknown(node.place, "profile", text, known))
+        found.ok_or_else(|| {
+            Wrong::unknown_in(
+                "profiles",
+                node.place,
+                "profile",
+                standard_name("profiles", text),
+                known,
+            )
+        })
     }
 }

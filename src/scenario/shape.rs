@@ -5,6 +5,7 @@
 //! Modelled on: JSON Schema's types, kept to what a person writes.
 
 use super::complaint::{Wrong, shortened};
+use super::spelling::value_topic;
 use super::tree::{Node, Value};
 use super::vocabulary::Vocabulary;
 use crate::engine::config::parse_span;
@@ -107,14 +108,14 @@ impl Names {
     pub const fn what(self) -> &'static str {
         match self {
             Names::Role => "role",
-            Names::Mark => "mark",
-            Names::Note => "note",
+            Names::Mark => "tracepoint",
+            Names::Note => "event",
             Names::Message => "message",
             Names::Service => "service",
             Names::Command => "command",
-            Names::Plant => "plant",
+            Names::Plant => "bug",
             Names::Size => "size",
-            Names::Section => "section of keys",
+            Names::Section => "configuration section",
         }
     }
 
@@ -142,12 +143,13 @@ impl Shape {
         match self {
             Shape::Text(what) | Shape::Amount(what) => (*what).to_string(),
             Shape::OneOf(words) => format!("one of {}", words.join(", ")),
+            Shape::Name(Names::Note) => "an event".to_string(),
             Shape::Name(names) => format!("a {}", names.what()),
-            Shape::Span => "a span such as \"500ms\" or \"60s\"".to_string(),
-            Shape::SignedSpan => "a span such as \"60s\" or \"-500ms\"".to_string(),
+            Shape::Span => "a duration such as \"500ms\" or \"60s\"".to_string(),
+            Shape::SignedSpan => "a duration such as \"60s\" or \"-500ms\"".to_string(),
             Shape::Count => "a whole number".to_string(),
             Shape::Flag => "true or false".to_string(),
-            Shape::Scalar => "a text, a number, true or false".to_string(),
+            Shape::Scalar => "a string, a number, true or false".to_string(),
             Shape::List(_) => "a list".to_string(),
             Shape::Table(_) | Shape::Map(..) => "a table".to_string(),
             Shape::Either(shapes) => {
@@ -205,12 +207,12 @@ impl Shape {
             let claim = format!("expected {}, found {}", self.expected(), node.kind());
             let wrong = Wrong::at(node.place, claim);
             return Err(match (self, &node.value) {
-                (Shape::Span, Value::Number(_)) => wrong.hint("a bare number has no unit"),
+                (Shape::Span, Value::Number(_)) => wrong.hint("add a unit and quote the value"),
                 _ => wrong,
             });
         }
         match self {
-            Shape::OneOf(known) => one_of(node, known, "word"),
+            Shape::OneOf(known) => one_of(node, known, "value"),
             Shape::Name(names) => one_of(node, &names.of(words), names.what()),
             Shape::Span => span(node, node.text().unwrap_or_default()),
             Shape::SignedSpan => {
@@ -221,7 +223,7 @@ impl Shape {
                 Some(Ok(_)) => Ok(()),
                 Some(Err(_)) | None => Err(Wrong::at(
                     node.place,
-                    "expected a whole number of at most 18446744073709551615, not below zero",
+                    "expected a whole number from 0 to 18446744073709551615",
                 )),
             },
             Shape::List(of) => {
@@ -252,13 +254,14 @@ fn one_of(node: &Node, known: &[&str], what: &str) -> Result<(), Wrong> {
     if known.contains(&text) {
         return Ok(());
     }
-    Err(Wrong::unknown(node.place, what, text, known.iter().copied()))
+    let topic = value_topic(what).unwrap_or_default();
+    Err(Wrong::unknown_in(topic, node.place, what, text, known.iter().copied()))
 }
 
 fn span(node: &Node, text: &str) -> Result<(), Wrong> {
     match parse_span(text, None) {
         Ok(span) if span <= SPAN_MAX => Ok(()),
-        Ok(_) => Err(Wrong::at(node.place, "a span of more than 100 years")),
+        Ok(_) => Err(Wrong::at(node.place, "a duration must not exceed 100 years")),
         Err(why) => Err(Wrong::at(node.place, shortened(&why))),
     }
 }
@@ -272,13 +275,14 @@ fn check_table(node: &Node, fields: &[Field], words: &Vocabulary) -> Result<(), 
             Some(field) => field.shape.check(&entry.node, words)?,
             None => {
                 let known = fields.iter().map(|field| field.name);
-                return Err(Wrong::unknown(entry.place, "field", name, known));
+                return Err(Wrong::unknown_in("fields", entry.place, "field", name, known));
             }
         }
     }
     match fields.iter().find(|field| field.required && node.get(field.name).is_none()) {
         Some(missing) => {
-            let claim = format!("\"{}\" is missing: {}", missing.name, missing.meaning);
+            let claim =
+                format!("missing required field \"{}\" ({})", missing.name, missing.meaning);
             Err(Wrong::at(node.place, claim))
         }
         None => Ok(()),

@@ -6,6 +6,7 @@
 
 use super::complaint::{Complaint, Place, Sources, Wrong};
 use super::json::read_json;
+use super::spelling::Spelling;
 use super::suffix::for_any_nameservice;
 use super::tree::{Entry, Node, Table, Value, read_set_value, read_toml};
 
@@ -64,11 +65,11 @@ pub fn read_text(
 ) -> Result<String, Complaint> {
     let bytes = reader.read(path).map_err(|why| Complaint::of_file(path, why))?;
     if bytes.len() > bytes_max {
-        let claim = format!("{} bytes; at most {bytes_max} are read", bytes.len());
+        let claim = format!("the file has {} bytes; the limit is {bytes_max}", bytes.len());
         return Err(Complaint::of_file(path, claim));
     }
     if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] = bytes[..] {
-        return Err(Complaint::of_file(path, "it is UTF-16; save it as UTF-8"));
+        return Err(Complaint::of_file(path, "the file is UTF-16; save it as UTF-8"));
     }
     let text = String::from_utf8(bytes).map_err(|error| {
         let at = error.utf8_error().valid_up_to();
@@ -88,8 +89,10 @@ fn read_file(
     let source = sources.add(path, &text);
     let is_json = path.ends_with(".json") || text.trim_start().starts_with('{');
     let read = if is_json { read_json } else { read_toml };
-    let mut root =
-        read(source, &text).and_then(flatten_keys).map_err(|wrong| sources.complaint(wrong))?;
+    let mut root = read(source, &text)
+        .and_then(flatten_keys)
+        .and_then(|root| Spelling::Internal.tree(root, &[]))
+        .map_err(|wrong| sources.complaint(wrong))?;
     let Value::Table(table) = &mut root.value else { return Ok(root) };
     let Some(include) = table.remove("include") else { return Ok(root) };
     let names: Vec<Node> = match include.node.value {
@@ -102,7 +105,8 @@ fn read_file(
         let wrong = match name.text() {
             None => Some(format!("expected the name of a file, found {}", name.kind())),
             Some(_) if too_many => Some(
-                "too many files or includes of includes; does a file include itself?".to_string(),
+                "too many files or nested includes; check whether a file includes itself"
+                    .to_string(),
             ),
             Some(_) => None,
         };
@@ -168,7 +172,7 @@ fn flatten(prefix: String, table: Table, into: &mut Table) -> Result<(), Wrong> 
             Value::Text(_) | Value::Number(_) | Value::Flag(_) | Value::List(_) => {
                 let place = entry.place;
                 if into.insert(name.clone(), entry).is_some() {
-                    return Err(Wrong::at(place, format!("\"{name}\" stands here twice")));
+                    return Err(Wrong::at(place, format!("duplicate key \"{name}\"; remove one")));
                 }
             }
         }
@@ -182,6 +186,8 @@ fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), Wrong> {
         .ok_or_else(|| Wrong::at(place, "expected path=value, such as run.horizon=5m"))?;
     let steps = steps(path);
     let value = read_set_value(source, path.len() + 1, value);
+    let value =
+        Spelling::Internal.tree(value, &Vec::from_iter(steps.iter().map(String::as_str)))?;
     let mut node = root;
     for (nth, step) in steps.iter().enumerate() {
         node = match &mut node.value {
@@ -195,12 +201,15 @@ fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), Wrong> {
                 &mut entry.node
             }
             Value::List(list) => {
-                let claim = format!("no item {step}: the list has {}", list.len());
+                let claim = format!("invalid index {step} for a list of length {}", list.len());
                 let item = step.parse::<usize>().ok().and_then(|index| list.get_mut(index));
-                item.ok_or_else(|| Wrong::at(place, claim).hint("items count from 0"))?
+                item.ok_or_else(|| Wrong::at(place, claim).hint("indexes start at 0"))?
             }
             Value::Text(_) | Value::Number(_) | Value::Flag(_) => {
-                return Err(Wrong::at(place, format!("nothing lies below \"{step}\"'s parent")));
+                return Err(Wrong::at(
+                    place,
+                    format!("cannot set \"{step}\": its parent is not a table or list"),
+                ));
             }
         };
     }
@@ -232,7 +241,12 @@ fn lay_part(
     let place = Place { source, offset: 0 };
     for step in steps {
         let Value::Table(mut table) = part.value else { break };
-        let missing = || Wrong::at(place, format!("{file} has no [{}]", steps.join(".")));
+        let missing = || {
+            Wrong::at(
+                place,
+                format!("{file} has no [{}]", Spelling::Standard.path(steps).join(".")),
+            )
+        };
         part = table.remove(step).ok_or_else(|| sources.complaint(missing()))?.node;
     }
     for step in steps.iter().rev() {
@@ -266,7 +280,7 @@ fn steps(path: &str) -> Vec<String> {
             c => steps.last_mut().expect("never empty").push(c),
         }
     }
-    steps
+    Spelling::Internal.path(&steps)
 }
 
 #[cfg(test)]

@@ -34,8 +34,10 @@ pub(super) fn for_any_nameservice(
             let last = each.pop().expect("some key had this name");
             let differs = |other: &Entry| other.node.scalar() != last.node.scalar();
             if each.len() + 1 < foreign.len() || each.iter().any(differs) {
-                let claim = format!("the nameservices differ in \"{}\"", shortened(&bare));
-                let hint = "the design has its own: write the value that is meant, without suffix";
+                let claim =
+                    format!("the nameservices have different values for \"{}\"", shortened(&bare));
+                let hint =
+                    "the design uses other nameservice names; set one value without a suffix";
                 return Err(Wrong::at(last.place, claim).hint(hint));
             }
             keys.insert(bare, last);

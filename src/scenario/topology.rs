@@ -153,7 +153,10 @@ impl<'a> Builder<'a> {
                 hosts.extend(self.hosts_of(held)?);
             }
             if hosts.is_empty() {
-                return Err(Wrong::at(node.place, format!("domain {name} holds no host")));
+                return Err(Wrong::at(
+                    node.place,
+                    format!("domain {name} contains no hosts; check its `holds` list"),
+                ));
             }
             let held = fields.items("holds").iter().filter_map(Node::text);
             let named = held.filter_map(|text| text.strip_prefix("host:")).map(str::to_string);
@@ -180,8 +183,8 @@ impl<'a> Builder<'a> {
         let Some(roles) = topology.and_then(|fields| fields.node("roles")) else { return Ok(()) };
         for (name, entry) in roles.table().into_iter().flatten() {
             if self.words.role(name).is_some_and(|role| role.is_client) {
-                let claim = format!("a {name} comes with a load and is not counted");
-                return Err(Wrong::at(entry.place, claim).hint("see [[workload]]"));
+                let claim = format!("{name} is a client role and cannot be part of the topology");
+                return Err(Wrong::at(entry.place, claim).hint("define clients in [[workload]]"));
             }
         }
         let (beside, alone): (Vec<&RoleWord>, Vec<&RoleWord>) =
@@ -221,9 +224,11 @@ impl<'a> Builder<'a> {
             } else {
                 let host = *others.get(k).ok_or_else(|| {
                     let (beside, found) = (role.beside.unwrap_or_default(), others.len());
-                    let claim = format!("{count} {} for {found} {beside}", role.name);
-                    Wrong::at(node.place, claim)
-                        .hint(format!("each stands beside a {beside}; say where with `on`"))
+                    let claim =
+                        format!("cannot place {count} {} on {found} {beside} hosts", role.name);
+                    Wrong::at(node.place, claim).hint(format!(
+                        "each needs its own {beside} host; lower the count or set `on`"
+                    ))
                 })?;
                 self.process(role, None, at(host))?;
             }
@@ -280,8 +285,8 @@ impl<'a> Builder<'a> {
             "host" => among(&mut hosts.iter().map(|host| &*host.name)).map(Where::Host),
             "rack" => self.rack(node, "rack:").map(Where::Rack),
             "site" => among(&mut sites.iter().map(|site| &*site.name)).map(Where::Site),
-            _ => Err(Wrong::at(node.place, format!("\"{text}\" is no place"))
-                .hint("write \"host:\", \"rack:\" or \"site:\" and a name")),
+            _ => Err(Wrong::at(node.place, format!("invalid location \"{text}\""))
+                .hint("use \"host:NAME\", \"rack:NAME\" or \"site:NAME\"")),
         }
     }
 
@@ -297,7 +302,10 @@ impl<'a> Builder<'a> {
     fn host(&mut self, name: &str, rack: usize, place: Place) -> Result<usize, Wrong> {
         check_name_at(place, name, !self.host_names.insert(name.to_string()))?;
         if self.topology.hosts.len() == HOSTS_MAX as usize {
-            return Err(Wrong::at(place, format!("more than {HOSTS_MAX} hosts")));
+            return Err(Wrong::at(
+                place,
+                format!("the topology exceeds the limit of {HOSTS_MAX} hosts"),
+            ));
         }
         self.topology.hosts.push(Host { name: name.to_string(), rack, disk: self.disk });
         Ok(self.topology.hosts.len() - 1)
@@ -356,10 +364,10 @@ impl<'a> Builder<'a> {
                 })
                 .collect::<Result<_, _>>()?;
             let &[one, other] = ends.as_slice() else {
-                return Err(Wrong::at(pair.0.place, "a pair is between two sites"));
+                return Err(Wrong::at(pair.0.place, "`between` must list exactly two sites"));
             };
             if one == other {
-                return Err(Wrong::at(pair.0.place, "a pair is between two different sites"));
+                return Err(Wrong::at(pair.0.place, "`between` must list two different sites"));
             }
             let link = network.pairs.entry((one.min(other), one.max(other))).or_insert(network.wan);
             *link = read_link(pair, *link)?;
@@ -367,7 +375,7 @@ impl<'a> Builder<'a> {
         network.unreachable_after = match fields.node("unreachable_after") {
             Some(node) if node.text() != Some("never") => {
                 let span = fields.span("unreachable_after");
-                Some(span.ok_or_else(|| Wrong::at(node.place, "expected a span or \"never\""))?)
+                Some(span.ok_or_else(|| Wrong::at(node.place, "expected a duration or \"never\""))?)
             }
             Some(_) | None => None,
         };
@@ -427,12 +435,12 @@ fn read_latency(fields: Fields<'_>, stock: Latency) -> Result<Latency, Wrong> {
         });
     };
     if mean.is_some() {
-        let claim = "latency_max and latency_excess_mean exclude each other";
-        let hint = "uniform up to a longest latency, or an exponential part that has no longest";
+        let claim = "set either latency_max or latency_excess_mean, not both";
+        let hint = "the first gives a uniform distribution, the second an exponential tail";
         return Err(Wrong::at(node.place, claim).hint(hint));
     }
     if high < min {
-        let claim = format!("the longest latency, {high} s, is below the shortest, {min} s");
+        let claim = format!("latency_max ({high} s) must not be below latency_min ({min} s)");
         return Err(Wrong::at(node.place, claim));
     }
     Ok(Latency::Uniform { low: min, high })
@@ -478,12 +486,12 @@ fn check_name_at(place: Place, name: &str, taken: bool) -> Result<(), Wrong> {
     if name.is_empty() || name.len() > 253 || !name.chars().all(fits) {
         return Err(Wrong::at(
             place,
-            format!("\"{}\" is no name", super::complaint::shortened(name)),
+            format!("invalid name \"{}\"", super::complaint::shortened(name)),
         )
-        .hint("letters, digits, '-', '_' and '.'"));
+        .hint("use letters, digits, '-', '_' and '.'"));
     }
     match taken {
-        true => Err(Wrong::at(place, format!("\"{name}\" stands twice"))),
+        true => Err(Wrong::at(place, format!("duplicate name \"{name}\"; choose a unique one"))),
         false => Ok(()),
     }
 }

@@ -54,9 +54,9 @@ impl Node {
     /// What kind of value it is, for messages.
     pub fn kind(&self) -> &'static str {
         match self.value {
-            Value::Text(_) => "a text",
+            Value::Text(_) => "a string",
             Value::Number(_) => "a number",
-            Value::Flag(_) => "true or false",
+            Value::Flag(_) => "a boolean",
             Value::List(_) => "a list",
             Value::Table(_) => "a table",
         }
@@ -178,7 +178,7 @@ pub fn read_toml(source: usize, text: &str) -> Result<Node, Wrong> {
         }
         Err(error) => {
             let offset = error.span().map_or(0, |span| span.start);
-            let claim = format!("not TOML: {}", error.message().replace('\n', ", "));
+            let claim = format!("invalid TOML: {}", error.message().replace('\n', ", "));
             Err(Wrong::at(Place { source, offset }, claim))
         }
     }
@@ -210,12 +210,14 @@ fn node(source: usize, from: Spanned<DeValue<'_>>) -> Result<Node, Wrong> {
             10 => Value::Number(number.as_str().to_string()),
             radix => i64::from_str_radix(number.as_str(), radix)
                 .map(|number| Value::Number(number.to_string()))
-                .map_err(|_| Wrong::at(place, "a number too large to read"))?,
+                .map_err(|_| Wrong::at(place, "the number is too large for a 64-bit integer"))?,
         },
         DeValue::Float(number) => Value::Number(number.as_str().to_string()),
         DeValue::Boolean(flag) => Value::Flag(flag),
         DeValue::Datetime(_) => {
-            return Err(Wrong::at(place, "a date has no meaning here").hint("quote it"));
+            return Err(
+                Wrong::at(place, "TOML dates and times are not supported").hint("quote the value")
+            );
         }
         DeValue::Array(list) => {
             let nodes = list.into_iter().map(|value| node(source, value));

@@ -20,10 +20,15 @@ impl Scenario {
     /// warm-up.
     pub fn under(&self, disaster: &Disaster, words: &Vocabulary) -> Result<Scenario, String> {
         if !self.is_architecture() {
-            return Err("it has faults of its own; run it alone, or take them out".to_string());
+            return Err(
+                "the design already defines faults; remove its [[fault]] entries or omit the \
+                 disaster"
+                    .to_string(),
+            );
         }
         if !disaster.faults.is_empty() && disaster.faults.iter().all(Fault::brings_up) {
-            let why = "a command at \"0s\" brings a design up, unmeasured; give it at \"1s\"";
+            let why =
+                "a command at \"0s\" is part of start-up and is not measured; use at = \"1s\"";
             return Err(why.to_string());
         }
         for mut group in disaster.faults.iter().flat_map(Fault::groups) {
@@ -60,7 +65,7 @@ impl Scenario {
         let lost: BTreeSet<usize> = lost.flatten().collect();
         let mut users = self.topology.processes.iter().filter(|process| process.load.is_some());
         if !lost.is_empty() && users.all(|user| lost.contains(&user.host)) {
-            let why = "its users stand there, too; give their site another region";
+            let why = "the disaster also destroys all clients; move their site to another region";
             return Err(why.to_string());
         }
         let words: Vec<String> = disaster.faults.iter().map(|fault| format!("{fault:?}")).collect();

@@ -5,6 +5,7 @@
 //! Modelled on: docs/SCENARIOS.md, "fault".
 
 use super::model::Finding;
+use super::spelling::Spelling;
 use super::vocabulary::Vocabulary;
 use crate::engine::impair::Impairment;
 use crate::engine::intercept::Mishap;
@@ -20,16 +21,27 @@ type Fields = Vec<(&'static str, String)>;
 /// `[[fault]]` tables.
 pub fn tables(faults: &[Fault], words: &Vocabulary) -> String {
     let table = |fault: &Fault| {
-        let lines =
-            fields(fault, words).into_iter().map(|(name, value)| format!("{name} = {value}\n"));
+        let lines = fields(fault, words, Spelling::Standard)
+            .into_iter()
+            .map(|(name, value)| format!("{name} = {value}\n"));
         format!("[[fault]]\n{}", lines.collect::<String>())
     };
     faults.iter().map(table).collect::<Vec<_>>().join("\n")
 }
 
-/// The same as a value of `--set fault=`.
+/// The same as a value of `--set fault=`, with the names of release 0.1.0. The file name of a
+/// finding hashes this text, so it must not change.
 pub fn list(faults: &[Fault], words: &Vocabulary) -> String {
-    let faults = faults.iter().map(|fault| inline(fields(fault, words)));
+    list_in(faults, words, Spelling::Internal)
+}
+
+/// Like [`list`] with standard names, for commands that are shown to users.
+pub(crate) fn standard_list(faults: &[Fault], words: &Vocabulary) -> String {
+    list_in(faults, words, Spelling::Standard)
+}
+
+fn list_in(faults: &[Fault], words: &Vocabulary, spelling: Spelling) -> String {
+    let faults = faults.iter().map(|fault| inline(fields(fault, words, spelling)));
     format!("[{}]", faults.collect::<Vec<_>>().join(", "))
 }
 
@@ -87,9 +99,11 @@ fn groups(all: &[Group], words: &Vocabulary) -> String {
     }
 }
 
-fn fields(fault: &Fault, words: &Vocabulary) -> Fields {
-    let mut fields =
-        vec![("kind", text(fault.kind.name())), ("target", group(&fault.target.of, words))];
+fn fields(fault: &Fault, words: &Vocabulary, spelling: Spelling) -> Fields {
+    let mut fields = vec![
+        ("kind", text(spelling.name("faults", fault.kind.name()))),
+        ("target", group(&fault.target.of, words)),
+    ];
     match fault.target.pick {
         Pick::Newest => {}
         Pick::Oldest | Pick::First if super::plan::is_struck_whole(&fault.target.of, words) => {}
@@ -97,30 +111,30 @@ fn fields(fault: &Fault, words: &Vocabulary) -> Fields {
         Pick::First => fields.push(("pick", text("first"))),
         Pick::All => fields.push(("pick", text("all"))),
     }
-    fields.extend(of_kind(&fault.kind, words));
+    fields.extend(of_kind(&fault.kind, words, spelling));
     if fault.when.trigger == Trigger::Clock {
         fields.push(("at", span(fault.when.after)));
     } else {
-        fields.push(("on", inline(trigger(&fault.when, words))));
+        fields.push(("on", inline(trigger(&fault.when, words, spelling))));
     }
     if !fault.when.within.is_zero() && !matches!(fault.when.trigger, Trigger::Step { .. }) {
         fields.push(("within", span(fault.when.within)));
     }
     match &fault.until {
         End::After(after) => fields.push(("for", span(*after))),
-        End::On(when) => fields.push(("until", inline(trigger(when, words)))),
+        End::On(when) => fields.push(("until", inline(trigger(when, words, spelling)))),
         End::Never => fields.push(("until", text("never"))),
         End::Tolerated => fields.push(("until", text("tolerated"))),
         End::Act => {}
     }
     if fault.give_up != SimDuration::from_secs(60) {
-        fields.push(("give_up", span(fault.give_up)));
+        fields.push((spelling.name("fields", "give_up"), span(fault.give_up)));
     }
     fields.push(("name", text(&fault.name)));
     fields
 }
 
-fn of_kind(kind: &Kind, words: &Vocabulary) -> Fields {
+fn of_kind(kind: &Kind, words: &Vocabulary, spelling: Spelling) -> Fields {
     match kind {
         Kind::Cut(reach) => reached(reach, words),
         Kind::Flap { reach, down, up } => {
@@ -174,9 +188,14 @@ fn of_kind(kind: &Kind, words: &Vocabulary) -> Fields {
         }
         Kind::Admin { command, arguments } => {
             let arguments: Vec<String> = arguments.iter().map(|word| text(word)).collect();
-            vec![("command", text(command)), ("arguments", format!("[{}]", arguments.join(", ")))]
+            vec![
+                ("command", text(spelling.name("commands", command))),
+                ("arguments", format!("[{}]", arguments.join(", "))),
+            ]
         }
-        Kind::Typo { key, value } => vec![("key", text(key)), ("value", text(value))],
+        Kind::Typo { key, value } => {
+            vec![("key", text(spelling.name("keys", key))), ("value", text(value))]
+        }
         Kind::Restore(Backup::Of(from)) => vec![("from", group(from, words))],
         Kind::Restore(Backup::Taken(at)) => vec![("taken", span(*at))],
         Kind::Kill
@@ -218,7 +237,7 @@ fn reached(reach: &Reach, words: &Vocabulary) -> Fields {
     fields
 }
 
-fn trigger(when: &When, words: &Vocabulary) -> Fields {
+fn trigger(when: &When, words: &Vocabulary, spelling: Spelling) -> Fields {
     let noted = |note: &NoteName| {
         let names = words.notes.iter().map(|word| word.name);
         names.into_iter().find(|name| NoteName::named(name) == *note).unwrap_or("?")
@@ -253,7 +272,7 @@ fn trigger(when: &When, words: &Vocabulary) -> Fields {
     if !when.after.is_zero() {
         fields.push(("after", span(when.after)));
     }
-    fields
+    fields.into_iter().map(|(name, value)| (spelling.name("fields", name), value)).collect()
 }
 
 /// What a file of a finding says.

@@ -50,7 +50,7 @@ pub(super) fn has_no_port(keys: &Resources, nameservice: &str) -> Result<(), Wro
     if port.is_none_or(|port| !is_port(port) || port == "8020") {
         return Ok(());
     }
-    let claim = format!("{}: every client refuses this port behind a nameservice", set.name);
+    let claim = format!("{}: clients reject this port in a nameservice URI", set.name);
     Err(Wrong::at(set.place, claim).hint(format!("expected {bare}")))
 }
 
@@ -72,7 +72,9 @@ fn socket(address: &str) -> Option<&'static str> {
     if address.is_empty() || !port_of(address).is_none_or(is_port) {
         return Some("host:port, with a port below 65536");
     }
-    address.contains('_').then_some("a host without _ in its name; a template? render it first")
+    address
+        .contains('_')
+        .then_some("a host name without _; if the file is a template, render it first")
 }
 
 fn journals(uri: &str) -> Option<&'static str> {
@@ -96,5 +98,5 @@ fn servers(list: &str) -> Option<&'static str> {
 fn path(path: &str) -> Option<&'static str> {
     let mut steps = path.split('/');
     let is_path = steps.next() == Some("") && steps.all(|step| !["", ".", ".."].contains(&step));
-    (!is_path).then_some("a path in which each name has one / before it, as /a/b")
+    (!is_path).then_some("an absolute path with no doubled or trailing /, such as /a/b")
 }

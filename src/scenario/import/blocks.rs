@@ -74,10 +74,11 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Statement>, Wrong> {
                     if opened.words.is_empty() {
                         // It stands on a line of its own.
                         let last = open.last_mut().and_then(|block| block.inside.pop());
-                        opened = last.ok_or_else(|| Wrong::at(place, "a `{` of nothing"))?;
+                        opened =
+                            last.ok_or_else(|| Wrong::at(place, "missing keyword before `{`"))?;
                     }
                     if DEPTH_MAX <= open.len() {
-                        return Err(Wrong::at(place, "blocks within too many blocks"));
+                        return Err(Wrong::at(place, "blocks are nested too deeply"));
                     }
                     open.push(opened);
                     statement.place = place;
@@ -99,8 +100,9 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Statement>, Wrong> {
             }
         }
         if statement.key().starts_with("include") {
-            let claim = format!("\"{}\" names other files", shortened(line.trim()));
-            return Err(Wrong::at(place, claim).hint("put what stands there in its place"));
+            let claim = format!("the directive \"{}\" is not supported", shortened(line.trim()));
+            return Err(Wrong::at(place, claim)
+                .hint("replace this line with the contents of the included files"));
         }
         end(&mut open, statement);
     }

@@ -153,7 +153,7 @@ fn refuse_crowds(keys: &Resources, servers: &[Server]) -> Result<(), Wrong> {
         lists.map(|(key, set)| (key.as_str(), set.value.split([',', ';']).count(), set.place));
     let last = servers.last().map(|server| ("server", servers.len(), server.place));
     match lists.chain(last).find(|(_, names, _)| NAMES_MAX < *names) {
-        Some((key, names, place)) => Err(Wrong::at(place, format!("{key} names {names} places"))
+        Some((key, names, place)) => Err(Wrong::at(place, format!("{key} lists {names} entries"))
             .hint(format!("at most {NAMES_MAX} can be imported"))),
         None => Ok(()),
     }
@@ -182,7 +182,7 @@ impl Deriver<'_> {
     fn nameservices(&mut self) -> Result<bool, Wrong> {
         if let Some(place) = self.keys.place("fs.defaultFs") {
             let note =
-                "fs.defaultFs is not fs.defaultFS: Hadoop reads neither host nor nameservice";
+                "Hadoop ignores fs.defaultFs because keys are case-sensitive; use fs.defaultFS";
             self.note(place, note);
         }
         let listed = self.keys.take("dfs.nameservices").unwrap_or_default();
@@ -193,15 +193,17 @@ impl Deriver<'_> {
             let key = format!("dfs.ha.namenodes.{name}");
             let of = list(&self.keys.take(&key).unwrap_or_default());
             if of.is_empty() && listed.contains(',') {
-                let note = format!("no {key}: nameservice {name} is left out");
+                let note = format!("{key} is not set; skipping nameservice {name}");
                 self.note(self.place("dfs.nameservices"), &note);
             } else if name.contains('.') && !of.is_empty() {
                 let claim = format!(
-                    "nameservice {}: expected no dot, which keys' suffixes would end at",
+                    "nameservice {}: hadr does not support dots in nameservice names",
                     shortened(&name)
                 );
                 let wrong = Wrong::at(self.place("dfs.nameservices"), claim);
-                return Err(wrong.hint("Hadoop allows one; write - for it in copies of the files"));
+                return Err(wrong.hint(
+                    "Hadoop allows them; import copies of the files with - instead of the dot",
+                ));
             } else if !of.is_empty() {
                 ids.push((name, of));
             }
@@ -248,7 +250,7 @@ impl Deriver<'_> {
             let id = format!(".{}.", set.value);
             suffixes.retain(|suffix| suffix.contains(&id));
             if suffixes.is_empty() {
-                let claim = format!("{key}: no NameNode starts as \"{}\"", shortened(&set.value));
+                let claim = format!("{key}: unknown NameNode ID \"{}\"", shortened(&set.value));
                 return Err(Wrong::at(set.place, claim).hint(format!("expected one of {list}")));
             }
         }
@@ -292,8 +294,8 @@ impl Deriver<'_> {
         if here.is_empty() {
             slips::no_journal_was_meant(self.keys)?;
             let note = format!(
-                "no {SHARED}: a client's configuration, the servers' side is unknown; stock ones \
-                 stand in: {STAND_INS} JournalNodes, {STAND_INS} ZooKeeper servers, \
+                "{SHARED} is not set, so this is treated as a client configuration; assuming \
+                 {STAND_INS} JournalNodes, {STAND_INS} ZooKeeper servers and fencing by \
                  shell(/bin/true)"
             );
             self.note(place, &note);
@@ -301,7 +303,7 @@ impl Deriver<'_> {
             return Ok(ids);
         }
         for group in others {
-            let note = format!("no {SHARED} for {group}: another cluster, left out");
+            let note = format!("{SHARED} is not set for {group}; skipping it as a remote cluster");
             self.note(place, &note);
         }
         Ok(here)
@@ -366,7 +368,7 @@ impl Deriver<'_> {
              other's edits"
         );
         Err(Wrong::at(place(other).or_else(|| place(first)).unwrap_or_default(), claim)
-            .hint("expected the same JournalNodes and id; --hosts tells of a host's other names"))
+            .hint("use the same JournalNodes and journal ID; declare host aliases with --hosts"))
     }
 
     /// One nameservice with several NameNodes. Whether ZooKeeper decides who is active.
@@ -383,7 +385,10 @@ impl Deriver<'_> {
             let list = format!("dfs.ha.namenodes.{group}");
             let Some(address) = self.keys.take(&key) else {
                 let place = self.place(&list);
-                return Err(Wrong::at(place, format!("no {key}: where does {id} run?")));
+                return Err(Wrong::at(
+                    place,
+                    format!("{key} is not set; add it to give the host of {id}"),
+                ));
             };
             let host = self.host_of(&address, &key)?;
             let renamed = self.cluster.renamed.get(&(group.to_string(), id.clone()));
@@ -399,19 +404,21 @@ impl Deriver<'_> {
         match self.keys.set.get(&provider) {
             Some(set) if is_modelled(set) => addresses::has_no_port(self.keys, group)?,
             Some(set) => {
-                let note = format!("{provider}: not modelled; {} stands in", PROVIDERS[0]);
+                let note = format!("{provider} is not modelled; using {} instead", PROVIDERS[0]);
                 self.note(set.place, &note);
             }
             None => {
-                let note =
-                    format!("no {provider}: clients of these files do not know how to fail over");
+                let note = format!(
+                    "{provider} is not set, so clients that use these files cannot fail over"
+                );
                 self.note(self.place("dfs.nameservices"), &note);
             }
         }
         if !automatic {
             let renamed = self.cluster.renamed.get(&(group.to_string(), ids[0].clone()));
             self.cluster.by_hand.push(renamed.unwrap_or(&ids[0]).clone());
-            let note = "no automatic failover: an operator makes the first NameNode active";
+            let note =
+                "automatic failover is off; assuming an operator makes the first NameNode active";
             self.note(self.place(&format!("dfs.ha.namenodes.{group}")), note);
         }
         match self.shared_of(group, ids) {
@@ -432,11 +439,12 @@ impl Deriver<'_> {
         let (key, place) = (SHARED, self.place(SHARED));
         let Some(rest) = shared.strip_prefix("qjournal://") else {
             if shared.contains("://") && !shared.starts_with("file:") {
-                let claim = format!("{key}: \"{}\" is no journal known here", shortened(shared));
-                return Err(Wrong::at(place, claim).hint("qjournal://jn1:8485;…/id or file:///dir"));
+                let claim = format!("{key}: unsupported journal URI \"{}\"", shortened(shared));
+                return Err(Wrong::at(place, claim)
+                    .hint("expected qjournal://jn1:8485;…/id or file:///dir"));
             }
-            let note = "shared edits in a directory: taken as a mount of one NFS server that \
-                        all NameNodes reach; a plain local directory would share nothing";
+            let note = "assuming the shared edits directory is an NFS mount that all NameNodes \
+                        use; a local directory would not be shared";
             self.note(place, note);
             self.run("nfs1", Run { role: FILER, name: None, group: Some(clean(group)) });
             return Ok(());
@@ -445,7 +453,7 @@ impl Deriver<'_> {
         let mut journals = 0;
         for address in authority.split(';').filter(|address| !address.trim().is_empty()) {
             if address.contains(',') {
-                let claim = format!("{key}: journals are parted by ';', not ','");
+                let claim = format!("{key}: separate JournalNodes with ';', not ','");
                 return Err(Wrong::at(place, claim));
             }
             let host = self.host_of(address, key)?;
@@ -459,21 +467,30 @@ impl Deriver<'_> {
             journals += 1;
         }
         match journals {
-            0 => return Err(Wrong::at(place, format!("{key}: no JournalNode in it"))),
+            0 => {
+                return Err(Wrong::at(
+                    place,
+                    format!("{key}: the URI must list at least one JournalNode"),
+                ));
+            }
             n if n % 2 == 0 => {
-                let note = format!("{n} JournalNodes tolerate no more losses than {}", n - 1);
+                let note = format!("{n} JournalNodes tolerate no more failures than {}", n - 1);
                 self.note(place, &note);
             }
             _ => {}
         }
         if id.is_empty() || rest.contains(char::is_whitespace) {
-            let claim = format!("{key}: with a blank, or without an id, it names no journal");
-            return Err(Wrong::at(place, claim).hint("qjournal://jn1:8485;jn2:8485;jn3:8485/id"));
+            let claim = format!("{key}: the URI must have a journal ID and no whitespace");
+            return Err(
+                Wrong::at(place, claim).hint("expected qjournal://jn1:8485;jn2:8485;jn3:8485/id")
+            );
         }
         // `QuorumJournalManager.checkJournalId`
         if id.contains('/') || id.starts_with('.') {
-            let claim = format!("{key}: no NameNode starts with the id \"{}\"", shortened(id));
-            return Err(Wrong::at(place, claim).hint("it may have no '/', and no '.' in front"));
+            let claim = format!("{key}: invalid journal ID \"{}\"", shortened(id));
+            return Err(
+                Wrong::at(place, claim).hint("the ID must not contain '/' or start with '.'")
+            );
         }
         self.length_of_calls()?;
         self.journal_directory(group)
@@ -485,8 +502,10 @@ impl Deriver<'_> {
         const BUFFER_BYTES: u64 = 512 * 1024;
         let is_short = |value: &str| value.parse().is_ok_and(|bytes: u64| bytes <= BUFFER_BYTES);
         match self.keys.set.get(KEY).filter(|set| is_short(&set.value)) {
-            Some(set) => Err(Wrong::at(set.place, format!("{KEY}: no NameNode starts with it"))
-                .hint(format!("expected more bytes than a buffer of edits has, {BUFFER_BYTES}"))),
+            Some(set) => {
+                Err(Wrong::at(set.place, format!("{KEY}: NameNodes cannot start with this value"))
+                    .hint(format!("it must exceed the edit buffer size of {BUFFER_BYTES} bytes")))
+            }
             None => Ok(()),
         }
     }
@@ -497,8 +516,11 @@ impl Deriver<'_> {
         let is_relative = |first: char| first.is_ascii_alphanumeric() || ".~".contains(first);
         let set = self.keys.set.get(&format!("{KEY}.{group}")).or_else(|| self.keys.set.get(KEY));
         match set.filter(|set| set.value.starts_with(is_relative)) {
-            Some(set) => Err(Wrong::at(set.place, format!("{KEY}: no JournalNode starts with it"))
-                .hint("expected a path that begins with /, without file:")),
+            Some(set) => Err(Wrong::at(
+                set.place,
+                format!("{KEY}: JournalNodes cannot start with this value"),
+            )
+            .hint("expected an absolute path without the file: scheme")),
             None => Ok(()),
         }
     }
@@ -542,8 +564,8 @@ impl Deriver<'_> {
         let authority = authority.split('/').next().unwrap_or_default();
         if !groups.contains(&host_and_port(authority).0) {
             let note = format!(
-                "fs.defaultFS = \"{}\" is none of the nameservices {}: clients that do not name \
-                 one miss the failover",
+                "fs.defaultFS = \"{}\" is not one of the nameservices ({}), so clients that use \
+                 the default file system will not fail over",
                 shortened(&repeated("fs.defaultFS", &default)),
                 groups.join(", ")
             );

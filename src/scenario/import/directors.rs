@@ -57,7 +57,10 @@ impl Keepalived {
         let moves = self.instance.as_ref();
         if cluster.count(METASTORE_PROXY) == 0 {
             if let Some(instance) = moves.filter(|_| !directs) {
-                cluster.note(instance.place, "no client calls the Metastores there: left out");
+                cluster.note(
+                    instance.place,
+                    "skipping this VRRP instance: no Metastore client uses its address",
+                );
             }
             return Ok(());
         }
@@ -72,7 +75,8 @@ impl Keepalived {
         }
         let Some(instance) = moves else { return Ok(()) };
         if instance.hosts.len() < STAND_INS {
-            let note = "unicast_src_ip and unicast_peer do not name both hosts: others stand in";
+            let note =
+                "unicast_src_ip and unicast_peer do not name both hosts; using placeholder hosts";
             cluster.note(instance.place, note);
         }
         if directs {
@@ -92,7 +96,8 @@ impl Keepalived {
     pub(super) fn lines(self, cluster: &mut Cluster) -> Vec<Line> {
         let mut lines: Vec<Line> = self.settings.into_values().chain(self.unread).collect();
         for place in self.unchecked {
-            let note = "no check: keepalived never takes this server out; here it is checked";
+            let note = "this server has no health check, so keepalived never removes it; the \
+                        simulation does check it";
             cluster.note(place, note);
         }
         let mut is_first = true;
@@ -102,8 +107,11 @@ impl Keepalived {
             if is_known && std::mem::take(&mut is_first) {
                 lines.extend(section.settings.into_values());
             } else {
-                let note = format!("`{}` leads to no Metastore: left out", section.title);
-                let again = format!("`{}` is taken for the one before it", section.title);
+                let note = format!("skipping `{}`: it has no Metastore backends", section.title);
+                let again = format!(
+                    "`{}` is treated as a duplicate of the first Metastore virtual server",
+                    section.title
+                );
                 cluster.note(section.place, if is_known { &again } else { &note });
             }
         }

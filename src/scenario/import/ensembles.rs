@@ -57,11 +57,15 @@ impl Deriver<'_> {
         for list in lists.into_iter().filter(|list| list.text != common.text) {
             let (key, place) = (&list.key, self.place(&list.key));
             if list.has_one_of(&hosts) || list.has_one_of(&common.hosts) {
-                self.note(place, &format!("{key} is taken for the ensemble of {}", common.key));
+                self.note(
+                    place,
+                    &format!("assuming {key} names the same ensemble as {}", common.key),
+                );
                 continue;
             }
             if has_zoo {
-                let note = "another ensemble; but for its servers, zoo.cfg is taken to hold for it";
+                let note = "a separate ensemble; assuming it uses the settings in zoo.cfg, apart \
+                            from the server list";
                 self.note(place, &format!("{key}: {note}"));
             }
             self.ensemble_apart(list);
@@ -88,7 +92,10 @@ impl Deriver<'_> {
     fn ensemble_apart(&mut self, list: List) {
         let List { key, mut hosts, groups, .. } = list;
         if hosts.is_empty() {
-            self.note(self.place(&key), &format!("{key}: unknown servers: {STAND_INS} stand in"));
+            self.note(
+                self.place(&key),
+                &format!("{key}: cannot determine the servers; assuming {STAND_INS}"),
+            );
             hosts.extend((1..=STAND_INS).map(|n| format!("unknown-{}-zk{n}", groups.join("-"))));
         }
         for group in groups {
@@ -127,8 +134,8 @@ impl Deriver<'_> {
         }
         let parts_nothing = |c: char| c == ';' || c.is_whitespace();
         if quorum.split(',').any(|part| part.trim().contains(parts_nothing)) {
-            let note = "only ',' parts this list: as written, no controller ever reaches what is \
-                        run together; imported as if it were parted";
+            let note = "ZKFCs cannot reach servers in this list that are not separated by commas; \
+                        imported as if they were";
             self.note(self.place(&list.key), note);
         }
         let addresses = quorum.split('/').next().unwrap_or_default();
@@ -150,8 +157,8 @@ impl Deriver<'_> {
         let (place, named) = (self.place(&list.key), &list.hosts);
         if automatic && named.is_empty() && !list.is_elsewhere && servers.is_some() {
             let note = format!(
-                "{QUORUM} is in none of these files, and without it no controller starts; \
-                 imported as if it named the servers of zoo.cfg"
+                "{QUORUM} is not set, and ZKFCs cannot start without it; assuming the servers in \
+                 zoo.cfg"
             );
             self.note(self.place(AUTOMATIC), &note);
         }
@@ -161,13 +168,16 @@ impl Deriver<'_> {
         };
         if (self.cluster.client_only || list.is_elsewhere) && voters.is_empty() {
             if list.is_elsewhere {
-                self.note(place, &format!("{}: unknown servers: {STAND_INS} stand in", list.key));
+                self.note(
+                    place,
+                    &format!("{}: cannot determine the servers; assuming {STAND_INS}", list.key),
+                );
             }
             self.stand_ins(ZOOKEEPER, "unknown-zk");
         } else if automatic && voters.is_empty() {
-            let claim = "automatic failover, and no ZooKeeper anywhere";
+            let claim = "automatic failover is enabled, but no ZooKeeper servers are configured";
             return Err(Wrong::at(self.place(AUTOMATIC), claim)
-                .hint("ha.zookeeper.quorum stands in core-site.xml; zoo.cfg lists the servers"));
+                .hint("pass a core-site.xml that sets ha.zookeeper.quorum, or a zoo.cfg"));
         }
         for (name, host) in &voters {
             self.run(host, Run { role: ZOOKEEPER, name: Some(name.clone()), group: None });
@@ -196,7 +206,7 @@ impl Deriver<'_> {
             // A server's own line may say where it listens instead of where it is.
             let host = match (server.host.as_str(), &unlisted[..]) {
                 ("0.0.0.0", [own]) => {
-                    let note = format!("0.0.0.0 is taken for {own}, which no other line names");
+                    let note = format!("assuming 0.0.0.0 is {own}, which no other line names");
                     self.note(server.place, &note);
                     (*own).clone()
                 }
@@ -205,12 +215,17 @@ impl Deriver<'_> {
             if !endpoints.insert((host.clone(), server.ports.0.clone()))
                 || !endpoints.insert((host.clone(), server.ports.1.clone()))
             {
-                let claim = format!("server.{}: {host} has this port already", server.id);
-                return Err(Wrong::at(server.place, claim).hint("such servers form no ensemble"));
+                let claim = format!(
+                    "server.{}: another server on {host} already uses this port",
+                    server.id
+                );
+                return Err(
+                    Wrong::at(server.place, claim).hint("give each server its own host or ports")
+                );
             }
             if server.observer {
                 let note =
-                    format!("server.{} is an observer: it has no vote and is left out", server.id);
+                    format!("skipping server.{}: it is an observer and does not vote", server.id);
                 self.note(server.place, &note);
                 continue;
             }
@@ -223,8 +238,8 @@ impl Deriver<'_> {
             .collect();
         if !strangers.is_empty() {
             let note = format!(
-                "{} of ha.zookeeper.quorum: no voter of zoo.cfg; controllers are taken to reach \
-                 all voters, as by a balancer (--hosts tells of a host's other names)",
+                "ha.zookeeper.quorum lists {}, not among the voters in zoo.cfg; assuming ZKFCs \
+                 reach all voters, as through a load balancer (declare host aliases with --hosts)",
                 strangers.join(", ")
             );
             self.note(quorum, &note);

@@ -39,11 +39,15 @@ impl Environment {
         }
         if others.len() == count {
             let claim = "no variable begins with HDFS-SITE.XML_, CORE-SITE.XML_ or HIVE-SITE.XML_";
-            let hint = "of YAML the first document is read, and its file ends in .yaml or .yml";
+            let hint = "a YAML file must end in .yaml or .yml, and only its first document is read";
             return Err(Wrong::at(Place { source, offset: 0 }, claim).hint(hint));
         }
         // Not one by one: nobody knows which of them are secrets.
-        let note = format!("{} of {count} left out: no key of {}", others.len(), FILES.join(", "));
+        let note = format!(
+            "skipped {} of {count} variables that do not belong to {}",
+            others.len(),
+            FILES.join(", ")
+        );
         self.notes.extend(others.first().map(|first| (*first, note)));
         Ok(())
     }
@@ -100,8 +104,11 @@ fn assignment(text: &str, place: Place) -> Result<(&str, &str), Wrong> {
     match rest.trim_start().strip_prefix(['=', ':']) {
         Some(value) => Ok((name, value.trim())),
         None if property_of(name).is_none() => Ok((name, "")),
-        None => Err(Wrong::at(place, format!("{} has its value from elsewhere", shortened(name)))
-            .hint("expected NAME=value or NAME: value")),
+        None => Err(Wrong::at(
+            place,
+            format!("the value of {} is not defined in this file", shortened(name)),
+        )
+        .hint("expected NAME=value or NAME: value")),
     }
 }
 
@@ -138,8 +145,8 @@ mod tests {
         let claim = |path, text| read(path, text).expect_err(text).claim;
         assert!(claim("config", "A=1\n").starts_with("no variable begins"));
         assert!(claim("a.yml", "hdfs-site.xml.in: <configuration/>").starts_with("no variable"));
-        assert!(claim("config", "HDFS-SITE.XML_a\n").contains("from elsewhere"));
+        assert!(claim("config", "HDFS-SITE.XML_a\n").contains("not defined in this file"));
         let apart = "env:\n- name: HDFS-SITE.XML_a\n  value: b\n";
-        assert!(claim("pod.yaml", apart).contains("from elsewhere"));
+        assert!(claim("pod.yaml", apart).contains("not defined in this file"));
     }
 }

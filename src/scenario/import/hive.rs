@@ -48,7 +48,7 @@ pub(super) fn add(
     let set = URIS.iter().find(|key| deriver.keys.place(key).is_some());
     let uris = set.and_then(|key| Some((*key, deriver.keys.take(key)?)));
     let Some((key, uris)) = uris else {
-        let note = format!("{} names no Metastore: each client has one in its process", URIS[1]);
+        let note = format!("{} lists no Metastore, so each client runs an embedded one", URIS[1]);
         deriver.note(deriver.first_place(), &note);
         deriver.databases(true, databases)?;
         return Ok(deriver.cluster);
@@ -56,8 +56,8 @@ pub(super) fn add(
     let is_discovered = |mode: String| mode.eq_ignore_ascii_case("zookeeper");
     let mut uris = list(&uris);
     if DISCOVERY.iter().filter_map(|key| deriver.keys.take(key)).any(is_discovered) {
-        let note = "these are ZooKeeper's servers, and discovery has no model: two Metastores on \
-                    hosts of their own stand in, and clients know both";
+        let note = "Metastore discovery through ZooKeeper is not modelled; assuming two Metastores \
+                    on separate hosts, both known to clients";
         deriver.note(deriver.place(key), note);
         uris = vec!["metastore1".to_string(), "metastore2".to_string()];
     }
@@ -68,7 +68,7 @@ pub(super) fn add(
         deriver.run(&host, Run::of(if is_server { METASTORE } else { METASTORE_PROXY }));
     }
     if !behind.hosts.is_empty() && deriver.cluster.count(METASTORE_PROXY) == 0 {
-        let note = "the Metastores themselves: clients pass the balancer by, and it is left out";
+        let note = "clients connect directly to the Metastores; skipping the load balancer";
         deriver.note(deriver.place(key), note);
     }
     deriver.databases(false, databases)?;
@@ -148,14 +148,14 @@ impl Deriver<'_> {
             .map_err(|why| Wrong::at(place, format!("{CONNECTION_URL}: {}", shortened(&why))))?;
         let has_several = servers_of(url).is_some_and(|(_, servers)| 1 < servers.len());
         if self.cluster.is_postgres && has_several && !driver.seeks_primary {
-            let note = "no targetServerType=primary: Metastores are taken to write to the first of \
-                        these that answers, be it a standby";
+            let note = "targetServerType=primary is not set; assuming Metastores write to the \
+                        first listed server that responds, even if it is a standby";
             self.note(place, note);
         }
         let others = options(url).filter(|option| !is_read(option)).map(|(name, _)| name);
         let others: Vec<&str> = others.collect();
         if !others.is_empty() {
-            let note = format!("{CONNECTION_URL}: no model reads {}", others.join(", "));
+            let note = format!("{CONNECTION_URL}: options not modelled: {}", others.join(", "));
             self.note(place, &shortened(&note));
         }
         if let Some(set) = self.keys.set.get_mut(CONNECTION_URL) {
@@ -168,7 +168,10 @@ impl Deriver<'_> {
         let url = self.keys.take(CONNECTION_URL).unwrap_or_default();
         self.driver(&url, self.place(CONNECTION_URL))?;
         if is_local && (url.is_empty() || url.starts_with("jdbc:derby:")) {
-            self.note(self.first_place(), "Derby: one process at a time can open its database");
+            self.note(
+                self.first_place(),
+                "the database is embedded Derby, which only one process can open at a time",
+            );
             self.run("database", Run::of(DATABASE));
             self.cluster.derby = true;
             return Ok(());
@@ -176,20 +179,23 @@ impl Deriver<'_> {
         let (place, url) = (self.place(CONNECTION_URL), bare_address(&url));
         let Some((product, servers)) = servers_of(&url) else {
             let what = match url.is_empty() {
-                true => format!("no {CONNECTION_URL}: a client's configuration"),
+                true => format!("{CONNECTION_URL} is not set, as in a client configuration"),
                 false => format!("{} names no server", shortened(&url)),
             };
             let place = if url.is_empty() { self.first_place() } else { place };
-            self.note(place, &format!("{what}; a database on a host of its own stands in"));
+            self.note(place, &format!("{what}; assuming one database on a separate host"));
             self.run("database", Run::of(DATABASE));
             return Ok(());
         };
         let is_mysql = product.starts_with("mysql") || product.starts_with("mariadb");
         if !is_mysql && !self.cluster.is_postgres {
-            self.note(place, &format!("{product} is taken for MariaDB"));
+            self.note(place, &format!("{product} is modelled as MariaDB"));
         }
         if 1 < servers.len() {
-            self.note(place, "the first database is the primary, the others copy it");
+            self.note(
+                place,
+                "assuming the first database is the primary and the others are replicas",
+            );
         }
         let mut primary = None;
         for server in servers {

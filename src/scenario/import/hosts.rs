@@ -39,14 +39,20 @@ impl HostTable {
                 [host, path] if path.starts_with('/') => {
                     let steps = Vec::from_iter(path.split('/').filter(|step| !step.is_empty()));
                     let at = match steps.as_slice() {
-                        [] => return Err(Wrong::at(place, "an empty path to a rack")),
+                        [] => {
+                            return Err(Wrong::at(
+                                place,
+                                "the rack path is empty; expected /site/rack",
+                            ));
+                        }
                         [rack] => ("site1".to_string(), (*rack).to_string()),
                         [site, rack @ ..] => ((*site).to_string(), rack.join("-")),
                     };
                     table.places.insert(host.to_ascii_lowercase(), at);
                 }
                 [_, name, ..] if NAME_BYTES_MAX < name.len() => {
-                    let wrong = Wrong::at(place, format!("\"{}\" is no host", shortened(name)));
+                    let wrong =
+                        Wrong::at(place, format!("invalid host name \"{}\"", shortened(name)));
                     return Err(wrong.hint(format!("expected at most {NAME_BYTES_MAX} bytes")));
                 }
                 [address, name, others @ ..] => {
@@ -59,7 +65,7 @@ impl HostTable {
                     }
                 }
                 [word] => {
-                    let claim = format!("\"{}\" alone says nothing", shortened(word));
+                    let claim = format!("incomplete host entry \"{}\"", shortened(word));
                     let hint = "expected \"address name\" or \"host /site/rack\"";
                     return Err(Wrong::at(place, claim).hint(hint));
                 }
@@ -93,8 +99,11 @@ impl HostTable {
         let fits = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
         let is_token = host.starts_with("__") && host.ends_with("__");
         if host.is_empty() || NAME_BYTES_MAX < host.len() || is_token || !host.chars().all(fits) {
-            return Err(Wrong::at(place, format!("\"{}\" is no host", shortened(written.trim())))
-                .hint("a template? render it first"));
+            return Err(Wrong::at(
+                place,
+                format!("invalid host name \"{}\"", shortened(written.trim())),
+            )
+            .hint("if the file is a template, render it first"));
         }
         Ok(host)
     }
@@ -109,7 +118,7 @@ impl HostTable {
             let host = self.host(name, place)?;
             hosts.extend(known.insert(host.clone()).then_some(host));
             if NAMES_MAX < hosts.len() {
-                return Err(Wrong::at(place, "one host too many for the same work")
+                return Err(Wrong::at(place, "too many hosts for one role")
                     .hint(format!("at most {NAMES_MAX} can be imported")));
             }
         }
@@ -128,8 +137,8 @@ impl HostTable {
         let twice = hosts.iter().filter_map(|long| {
             let short = long.split_once('.').filter(|(short, _)| known.contains(short))?.0;
             Some(format!(
-                "{short} and {long} are taken for two hosts; if they are one, give --hosts a line \
-                 \"ADDRESS {long} {short}\""
+                "{short} and {long} are treated as two hosts; if they are the same, add the line \
+                 \"ADDRESS {long} {short}\" to the --hosts file"
             ))
         });
         let mut notes: Vec<String> = twice.collect();
@@ -141,8 +150,8 @@ impl HostTable {
         {
             let host = shortened(host);
             notes.push(format!(
-                "its racks are left out: it names none of the cluster's hosts, such as {host}; \
-                 write them alike, or add lines \"ADDRESS {host} OTHER-NAME\""
+                "ignoring these racks: the file names none of the cluster's hosts, such as {host}; \
+                 use the same names, or add lines like \"ADDRESS {host} OTHER-NAME\""
             ));
         }
         if let Some(first) = sites.first().filter(|_| !lacked.is_empty()) {
@@ -154,7 +163,7 @@ impl HostTable {
             }
             let what = if sites.len() == 1 { "rack" } else { "site" };
             let lacked = shortened(&lacked.join(", "));
-            notes.push(format!("no rack for {lacked}: each is taken to have a {what} to itself"));
+            notes.push(format!("no rack for {lacked}; assuming a separate {what} for each"));
         }
         notes.into_iter().map(|note| (self.start, note)).collect()
     }

@@ -11,6 +11,7 @@ mod directors;
 mod ensembles;
 mod environment;
 mod files;
+mod fingerprint;
 mod haproxy;
 mod hive;
 mod hosts;
@@ -26,6 +27,7 @@ mod xml;
 mod yaml;
 mod zoo;
 
+use super::aliases::internal_name;
 use super::complaint::{Complaint, Place, Sources, Wrong, shortened};
 use super::said::Said;
 use super::settings::find;
@@ -37,6 +39,7 @@ use crate::systems::hdfs::fencing::methods::{Line as Method, always_fails, lines
 use cluster::{Cluster, derive};
 use environment::Environment;
 pub use files::Files;
+pub(crate) use fingerprint::fingerprint;
 pub use hive::read_timeout;
 use hosts::HostTable;
 use options::{Line, is_mysqls, is_on, read_flags, read_my_cnf, switched};
@@ -53,10 +56,14 @@ const NEVER: u64 = u32::MAX as u64;
 /// (`EditLogTailer`, `ipc.Client.getRpcTimeout`, `ObserverReadProxyProvider`).
 const NEGATIVE: &[(&str, u64, &str)] = &[
     (AUTO_MSYNC, NEVER, "clients call msync once"),
-    ("dfs.client.failover.observer.probe.retry.period", 0, "clients look for one at each read"),
-    ("dfs.ha.log-roll.period", NEVER, "no standby asks for a roll"),
-    ("dfs.ha.tail-edits.period.backoff-max", 0, "the pause does not grow"),
-    ("ipc.client.rpc-timeout.ms", 0, "calls have no limit"),
+    (
+        "dfs.client.failover.observer.probe.retry.period",
+        0,
+        "clients probe for an observer on every read",
+    ),
+    ("dfs.ha.log-roll.period", NEVER, "the standby never triggers an edit log roll"),
+    ("dfs.ha.tail-edits.period.backoff-max", 0, "backoff is disabled"),
+    ("ipc.client.rpc-timeout.ms", 0, "RPCs have no timeout"),
 ];
 /// What an `ha.zookeeper.quorum` that leaves servers out comes to in a scenario.
 const SERVERS: &str = "hadr.zkfc.servers";
@@ -93,8 +100,8 @@ pub fn import(
 ) -> Result<Imported, Complaint> {
     if let Some(profile) = &files.profile {
         let known: Vec<&str> = words.profiles_of("hadoop").iter().map(|known| known.0).collect();
-        if !known.contains(&profile.as_str()) {
-            let wrong = Wrong::unknown(Place::default(), "profile", profile, known);
+        if !known.contains(&internal_name("profiles", profile)) {
+            let wrong = Wrong::unknown_in("profiles", Place::default(), "profile", profile, known);
             let Wrong { claim, hint, .. } = wrong;
             return Err(Complaint { hint, ..Complaint::of_file("--profile", claim) });
         }
@@ -148,7 +155,7 @@ pub fn import(
         // Servers that stand in a file of their own are those that clients are told of.
         let apart = lines.iter().flatten().find(|line| line.key == "dynamicConfigFile");
         let apart = apart.filter(|_| servers.as_ref().is_some_and(Vec::is_empty));
-        let note = "the servers stand in that file, which is not read: append it to this one";
+        let note = "dynamicConfigFile is not read; append its server lines to this file";
         importer.notes.extend(apart.map(|line| (line.place, note.to_string())));
         let servers = servers.filter(|_| apart.is_none() || keys.set.is_empty());
         let mut stack = Stack {
@@ -176,7 +183,10 @@ pub fn import(
             cluster.is_mysql = true;
             cluster.note(
                 line.place,
-                &format!("{} is MySQL's: stock values are those of 8.4", shortened(&line.key)),
+                &format!(
+                    "{} is a MySQL option; using the defaults of MySQL 8.4",
+                    shortened(&line.key)
+                ),
             );
         }
         let balanced = stack.settings(&mut cluster, &table, words)?;
@@ -259,7 +269,7 @@ impl Importer<'_> {
                 unused.push((set.place, name, set.value));
             } else if set.value.contains("${") {
                 let value = shortened(&repeated(&name, &set.value));
-                let note = format!("{name}: \"{value}\" refers to nothing known here");
+                let note = format!("{name}: \"{value}\" refers to an undefined variable");
                 self.notes.push((set.place, note));
             }
         }
@@ -316,8 +326,9 @@ impl Importer<'_> {
         let toml = writing.toml(files, &written, (&notes, &unused));
         if FILE_BYTES_MAX < toml.len() {
             let claim = format!("these files make a scenario of {} bytes", toml.len());
-            let hint =
-                format!("at most {FILE_BYTES_MAX} are read; leave out keys of other systems");
+            let hint = format!(
+                "the limit is {FILE_BYTES_MAX} bytes; remove the keys of unrelated systems"
+            );
             return Err(Wrong::at(Place::default(), claim).hint(hint));
         }
         Ok(Imported { toml, notes, unused, said, client_only: cluster.client_only })
@@ -331,7 +342,7 @@ impl Importer<'_> {
         let own = all.clone().find(|(name, _)| Some(*name) == cluster.own.as_ref());
         let Some((name, group)) = own.or_else(|| all.clone().next_back()) else { return };
         let Some(place) = keys.narrow(OBSERVER, name) else { return };
-        let note = format!("{OBSERVER} is taken for {name} alone: see [override.{name}]");
+        let note = format!("assuming {OBSERVER} applies only to {name}; see [override.{name}]");
         self.notes.push((place, note));
         if let Some(promoted) = cluster.by_hand.iter_mut().find(|promoted| *promoted == name)
             && let Some((other, _)) = all.find(|(other, of)| *other != name && *of == group)
@@ -394,16 +405,19 @@ impl Importer<'_> {
         for keys in written.iter_mut().filter(|keys| keys.family == family) {
             let Some(found) = find(&keys.rows, name) else { continue };
             if set.is_blank && (found.key.is_span() || found.key.expected() == u64::EXPECTED) {
-                let wrong = Wrong::at(set.place, format!("{name}: blanks are no number"));
-                return Err(wrong.hint("write one, or nothing at all for the stock value"));
+                let wrong = Wrong::at(
+                    set.place,
+                    format!("{name}: expected a number, found only whitespace"),
+                );
+                return Err(wrong.hint("set a number, or leave the value empty to use the default"));
             }
             if set.value.is_empty() {
-                let note = format!("{name} is empty: the stock value is taken");
+                let note = format!("{name} is empty; using the default");
                 self.notes.push((set.place, note));
                 return Ok(true);
             }
             if found.name == AUTO_MSYNC {
-                let note = format!("{name} has no effect without .NAMESERVICE behind it");
+                let note = format!("{name} has no effect without a .NAMESERVICE suffix");
                 self.notes.push((set.place, note));
                 return Ok(true);
             }
@@ -412,8 +426,8 @@ impl Importer<'_> {
             }
             if found.key.name() == "dfs.datanode.socket.write.timeout" && set.value == "0" {
                 let note = format!(
-                    "{name} is 0: taken for no limit, but clients of 3.4.1 that read it fail \
-                     whenever they wait for an acknowledgement"
+                    "{name} is 0: modelled as no timeout, but real Hadoop 3.4.1 clients with this \
+                     setting fail whenever they wait for an acknowledgement"
                 );
                 self.notes.push((set.place, note));
             }
@@ -439,7 +453,8 @@ impl Importer<'_> {
     fn negative(&mut self, key: &dyn Key, set: &Set) -> Option<String> {
         let (name, value, meaning) = NEGATIVE.iter().find(|row| row.0 == key.name())?;
         key.check(set.value.strip_prefix('-')?).ok()?;
-        self.notes.push((set.place, format!("{name} is negative: {meaning}; taken for {value}")));
+        self.notes
+            .push((set.place, format!("{name} is negative, so {meaning}; imported as {value}")));
         Some(value.to_string())
     }
 
@@ -455,8 +470,8 @@ impl Importer<'_> {
                 Method::Class(class) => class.to_string(),
             };
             let note = format!(
-                "what {} does is not known here: it is taken to succeed; \
-                 hadr.fencing.shell.outcomes can say otherwise",
+                "assuming the fencing method {} always succeeds; set hadr.fencing.shell.outcomes \
+                 to change this",
                 shortened(&script)
             );
             self.notes.push((set.place, note));
@@ -469,13 +484,14 @@ impl Importer<'_> {
             return Ok(true);
         }
         if lower.starts_with("server.") {
-            let note = "ZooKeeper reads `server.`, in small letters, and ignores this line";
+            let note = "ZooKeeper ignores this line; write `server.` in lower case";
             self.notes.push((line.place, note.to_string()));
             return Ok(false);
         }
         let name = line.key.as_str();
         if name == "snapshotSizeFactor" && line.value.starts_with('-') {
-            let note = "not modelled: a leader still sends a learner what its log on disk has";
+            let note = "a negative snapshotSizeFactor is not modelled: the simulated leader still \
+                        syncs learners from its transaction log";
             self.notes.push((line.place, note.to_string()));
             return Ok(false);
         }
@@ -507,15 +523,14 @@ impl Importer<'_> {
                 Some(false)
                     if line.value.starts_with(['y', 'Y', 't', 'T']) && switched.is_none() =>
                 {
-                    let note =
-                        format!("{name} is off: the server takes only 1, on and true for on");
+                    let note = format!("{name} is off: only 1, on and true enable it");
                     self.notes.push((line.place, note));
                     off
                 }
                 Some(false) => off,
                 // A number as large as the server takes says "never", and so do 49 days.
                 None if found.key.is_span() && line.value.parse().is_ok_and(|n: u64| NEVER < n) => {
-                    self.notes.push((line.place, format!("{name} is taken for {NEVER}")));
+                    self.notes.push((line.place, format!("{name} is capped at {NEVER}")));
                     NEVER.to_string()
                 }
                 // Words of a list stand in any case.
@@ -527,7 +542,9 @@ impl Importer<'_> {
             if let Some(value) = self.checked(found.key, name, (&value, line.place))? {
                 if let Some(before) = keys.said_elsewhere(&found.name, &value, line.place) {
                     let other = self.sources.name(before.source);
-                    let note = format!("{name} differs in {other}: the last file counts for all");
+                    let note = format!(
+                        "{name} differs in {other}; using the last file's value for all servers"
+                    );
                     self.notes.push((line.place, note));
                 }
                 keys.add_line(found.name, value, line);
@@ -547,13 +564,17 @@ impl Importer<'_> {
         match key.check(value) {
             Ok(()) => Ok(Some(value.to_string())),
             Err(_) if key.expected() == "true or false" => {
-                let note = format!("{name}: neither true nor false: the stock value is taken");
+                let note = format!("{name} is neither true nor false; using the default");
                 self.notes.push((place, note));
                 Ok(None)
             }
             Err(_) if value.contains("${") => {
-                let claim = format!("{}: these files give its variable no value", shortened(name));
-                let hint = "write the value out: stock values and the environment are not put in";
+                let claim = format!(
+                    "{}: the value refers to a variable that these files do not define",
+                    shortened(name)
+                );
+                let hint = "use a literal value; hadr does not substitute defaults or environment \
+                            variables";
                 Err(Wrong::at(place, claim).hint(hint))
             }
             Err(why) => {

@@ -51,8 +51,8 @@ pub(super) fn lines<'a>(source: usize, text: &'a str, marks: &'a [char]) -> Vec<
 }
 
 fn refuse_others(line: &str, flag: &str, place: Place) -> Wrong {
-    Wrong::at(place, format!("\"{}\" names other files", shortened(line)))
-        .hint(format!("take the line out, and give those files, each with {flag}, in their order"))
+    Wrong::at(place, format!("the directive \"{}\" is not supported", shortened(line)))
+        .hint(format!("remove the line and pass each included file with {flag}, in order"))
 }
 
 /// Reads an option file. Options of other programs keep their group's name before their own.
@@ -78,7 +78,7 @@ pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Wrong>
         }
         let Some(group) = &group else {
             return Err(Wrong::at(place, "an option before the first group")
-                .hint("the server does not start with it; [mysqld] belongs above"));
+                .hint("the server cannot start with this file; add [mysqld] above the option"));
         };
         let (name, value) = line.split_once('=').unwrap_or((line, ""));
         let name = name.split('#').next().unwrap_or_default().trim().replace('-', "_");

@@ -57,14 +57,18 @@ pub(super) fn add(
     let first = lines.first().map(|line| line.place).unwrap_or_default();
     let is_quorum = |line: &&mut Line| line.key.ends_with(MODE) && line.value == "quorum";
     for line in lines.iter_mut().filter(is_quorum) {
-        cluster.note(line.place, &format!("{MODE}: quorum is taken for on, with one standby"));
+        cluster.note(
+            line.place,
+            &format!("{MODE}: `quorum` is modelled as `on` with one synchronous standby"),
+        );
         line.value = "on".to_string();
     }
     let processes = processes(cluster, lines, table);
     keep_tags_apart(cluster, lines, &processes);
     name_standbys(cluster, lines, &processes);
     if cluster.count(DATABASE) == 1 {
-        let note = "one member: give --patroni-yml of each; another one stands in meanwhile";
+        let note =
+            "found only one Patroni member; assuming a second (pass --patroni-yml for each member)";
         cluster.note(first, note);
         cluster.run("database-replica", Run::of(DATABASE));
     }
@@ -81,10 +85,11 @@ pub(super) fn add(
         let kept = lines
             .iter()
             .find(|line| OTHERS.iter().any(|other| line.key.split('.').next() == Some(*other)));
-        let (place, what) = kept.map_or((first, "nothing that keeps its lock"), |line| {
-            (line.place, "an ensemble that keeps its lock, taken for ZooKeeper")
-        });
-        cluster.note(place, &format!("{what}: {STAND_INS} servers stand in"));
+        let (place, what) = kept
+            .map_or((first, "no store is configured for the leader lock"), |line| {
+                (line.place, "the store for the leader lock is modelled as ZooKeeper")
+            });
+        cluster.note(place, &format!("{what}; assuming {STAND_INS} ZooKeeper servers"));
         for nth in 1..=STAND_INS {
             cluster.run(&format!("{ZOOKEEPER}{nth}"), Run::of(ZOOKEEPER));
         }
@@ -108,7 +113,7 @@ fn keep_tags_apart(cluster: &mut Cluster, lines: &mut [Line], processes: &BTreeM
         let own = processes.get(&line.place.source);
         let own = own.filter(|own| processes.values().filter(|other| other == own).count() == 1);
         if own.is_none() {
-            let note = format!("{}: left out, since {ADDRESS} names no host of its own", line.key);
+            let note = format!("ignoring {}: {ADDRESS} does not identify a unique host", line.key);
             cluster.note(line.place, &note);
         }
         if let Some(value) = tag(line, cluster) {
@@ -125,13 +130,14 @@ fn tag(line: &Line, cluster: &mut Cluster) -> Option<String> {
     }
     if key == PRIORITY {
         let number = text.parse::<i32>().inspect_err(|_| {
-            cluster.note(line.place, &format!("{key}: left out, since it is no whole number"));
+            cluster.note(line.place, &format!("ignoring {key}: the value is not a whole number"));
         });
         return Some(number.ok()?.max(0).to_string());
     }
     let is_true = line.is_quoted || !["false", "no", "off", "0"].contains(&&*text);
     if is_true && is_on("postgresql", &text) != Some(true) {
-        cluster.note(line.place, &format!("{key} is on: Patroni takes any text for true"));
+        cluster
+            .note(line.place, &format!("{key} is on: Patroni treats any non-empty string as true"));
     }
     Some(is_true.to_string())
 }
@@ -149,7 +155,11 @@ fn name_standbys(cluster: &mut Cluster, lines: &mut [Line], processes: &BTreeMap
         }
         let known = list.split(',').map(|name| members.get(name.trim_matches([' ', '"'])).cloned());
         let known = known.collect::<Option<Vec<_>>>().unwrap_or_else(|| {
-            cluster.note(line.place, "not each of these has a file here: any standby will do");
+            cluster.note(
+                line.place,
+                "some listed standbys have no --patroni-yml file; assuming any standby can be \
+                 synchronous",
+            );
             vec!["*".to_string()]
         });
         line.value = format!("{} ({})", count.trim().to_uppercase(), known.join(", "));

@@ -85,7 +85,7 @@ impl Resources {
             if let Some(before) = raw.get_mut(&name) {
                 if property.value.is_empty() && !before.value.is_empty() {
                     before.is_final |= property.is_final;
-                    let note = format!("{name} is empty: the earlier value stays");
+                    let note = format!("{name} is empty; keeping the earlier value");
                     notes.push((property.place, note));
                     continue;
                 }
@@ -105,7 +105,8 @@ impl Resources {
                     let key = (name.clone(), property.place.source);
                     repeated.entry(key).or_default().push(before.clone());
                     let value = short(&property);
-                    let note = format!("{name} stands again: the later \"{value}\" wins");
+                    let note =
+                        format!("{name} is set more than once; using the later value \"{value}\"");
                     notes.extend((!same).then_some((property.place, note)));
                 }
             }
@@ -184,7 +185,9 @@ fn substituted(
             return Ok(written.to_string());
         }
         text = [&text[..start], &value, &text[end + 1..]].concat();
-        *room = room.checked_sub(text.len()).ok_or("a value that substitution blows up")?;
+        *room = room
+            .checked_sub(text.len())
+            .ok_or("the value is too large after variable substitution")?;
     }
     match variable(&text) {
         Some(_) => Err(format!("more than {SUBSTITUTIONS_MAX} substitutions in one value")),
@@ -282,6 +285,6 @@ mod tests {
         let wide = "x".repeat(600_000);
         let names: Vec<String> = (0..30).map(|n| format!("k{n}")).collect();
         let many = names.iter().map(|name| (name.as_str(), "${a}")).chain([("a", wide.as_str())]);
-        assert!(load(&many.collect::<Vec<_>>()).unwrap_err().claim.contains("blows up"));
+        assert!(load(&many.collect::<Vec<_>>()).unwrap_err().claim.contains("too large"));
     }
 }

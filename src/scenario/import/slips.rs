@@ -23,7 +23,7 @@ pub(super) fn internal_are_listed(keys: &Resources, listed: &[String]) -> Result
         return Ok(());
     };
     let claim = format!("{}: unknown nameservice \"{}\"", set.name, shortened(name));
-    Err(Wrong::at(set.place, claim).hint("expected some of dfs.nameservices"))
+    Err(Wrong::at(set.place, claim).hint("expected names from dfs.nameservices"))
 }
 
 /// What has NameNodes under its name is not the host of a single one.
@@ -33,8 +33,9 @@ pub(super) fn is_no_nameservice(keys: &Resources, name: &str) -> Result<(), Wron
         return Ok(());
     };
     let (key, name) = (shortened(&set.name), shortened(name));
-    let claim = format!("{key}: nobody lists this NameNode, so that no client finds {name}");
-    let hint = format!("expected {name} in dfs.nameservices, and dfs.ha.namenodes.{name}");
+    let claim =
+        format!("{key}: this NameNode is in no nameservice, so clients cannot resolve {name}");
+    let hint = format!("add {name} to dfs.nameservices and set dfs.ha.namenodes.{name}");
     Err(Wrong::at(set.place, claim).hint(hint))
 }
 
@@ -51,8 +52,8 @@ pub(super) fn journals_differ<'a>(
             && !set.value.contains("${")
             && let Some(other) = owners.insert(&set.value, group).filter(|other| *other != group)
         {
-            let claim = format!("{}: {other} has this journal already", shortened(&set.name));
-            return Err(Wrong::at(set.place, claim).hint(format!("expected /{group} at its end")));
+            let claim = format!("{}: {other} already uses this journal", shortened(&set.name));
+            return Err(Wrong::at(set.place, claim).hint(format!("end the URI with /{group}")));
         }
     }
     Ok(())
@@ -70,8 +71,8 @@ pub(super) fn lists_apart(
     let is_apart = |list: &str| !list.split(',').any(|server| called.contains(server.trim()));
     let other = lists.find(|other| is_apart(&other.value))?;
     let note = format!(
-        "{} shares no server with {}: taken for one ensemble; in two, each controller wins a lock \
-         and makes its NameNode active",
+        "{} shares no server with {}; assuming they name one ensemble (with two ensembles, each \
+         ZKFC would get a lock and make its NameNode active)",
         shortened(&other.name),
         shortened(&first.name)
     );
@@ -87,8 +88,9 @@ pub(super) fn no_journal_was_meant(keys: &Resources) -> Result<(), Wrong> {
     };
     let meant = keys.set.iter().find(|(key, set)| !set.value.is_empty() && is_near(key));
     let Some((key, set)) = meant else { return Ok(()) };
-    let claim = format!("{}: by this key the NameNodes share no edits", shortened(key));
-    let hint = format!("expected {SHARED}, bare or with a nameservice of dfs.nameservices");
+    let claim =
+        format!("{}: the NameNodes ignore this key, so they have no shared edits", shortened(key));
+    let hint = format!("expected {SHARED}, optionally with a suffix from dfs.nameservices");
     Err(Wrong::at(set.place, claim).hint(hint))
 }
 
@@ -102,8 +104,10 @@ pub(super) fn all_share_edits(keys: &Resources, group: &str, ids: &[String]) -> 
     let own = |id: &String| set(&format!("{of_all}.{id}"));
     let lacking = ids.iter().find(|id| own(id).is_none());
     let Some((set, id)) = ids.iter().find_map(own).zip(lacking) else { return Ok(()) };
-    let claim = format!("{}: {id} has no such line, and shares no edits", shortened(&set.name));
-    Err(Wrong::at(set.place, claim).hint(format!("expected {of_all}, which all of them read")))
+    let claim =
+        format!("{}: {id} lacks this setting, so it has no shared edits", shortened(&set.name));
+    Err(Wrong::at(set.place, claim)
+        .hint(format!("set {of_all}, which applies to all its NameNodes")))
 }
 
 /// Who calls the one would reach the other.
@@ -116,7 +120,7 @@ pub(super) fn addresses_differ(keys: &Resources, group: &str, ids: &[String]) ->
                 || matches!(host_and_port(&set.value), ("" | "0.0.0.0", _) | (_, Some("0")));
             let other = owners.insert(set.value.to_lowercase(), id);
             if let Some(other) = other.filter(|other| *other != id && !is_anybodys) {
-                let claim = format!("{}: {other} has this address already", shortened(&set.name));
+                let claim = format!("{}: {other} already uses this address", shortened(&set.name));
                 return Err(Wrong::at(set.place, claim).hint(format!("expected the host of {id}")));
             }
         }

@@ -109,7 +109,8 @@ impl Stack {
         match keepalived {
             Some(keepalived) => keepalived.add(&mut cluster, table)?,
             None if self.keepalived.is_some() => {
-                let note = "keepalived before HAProxy: one balancer stands for all that share it";
+                let note =
+                    "the HAProxy instances behind keepalived are modelled as one load balancer";
                 cluster.note(Place::default(), note);
             }
             None => {}
@@ -155,7 +156,8 @@ impl Stack {
             |of: &Section| BTreeSet::from_iter(of.servers.iter().map(|one| one.host.clone()));
         let (pool, title) = (hosts(&first), shortened(&first.title));
         for other in own.extract_if(.., |other| hosts(other) != pool) {
-            let note = format!("`{}` has other servers than `{title}`: left out", other.title);
+            let note =
+                format!("skipping `{}`: its servers differ from those of `{title}`", other.title);
             cluster.note(other.place, &note);
         }
         sections.extend(own);
@@ -166,13 +168,16 @@ impl Stack {
     fn call_directly(&mut self, called: &[String], cluster: &mut Cluster) {
         let Some(place) = self.hive.as_ref().and_then(hive::address_of_database) else { return };
         if self.sections(DATABASE_PORTS).next().is_some() {
-            cluster.note(place, "the databases themselves: the balancer before them is left out");
+            cluster.note(
+                place,
+                "this URL connects directly to the databases; skipping their load balancer",
+            );
         }
         let named = (1..).zip(cluster.hosts_of(DATABASE)).filter(|(_, host)| called.contains(host));
         let named = Vec::from_iter(named.map(|(number, _)| format!("db{number}")));
         if named.len() < cluster.count(DATABASE) {
-            let note = "this address leaves databases out: who has it finds none of these, if one \
-                        is promoted";
+            let note = "this URL omits some databases; if one of those is promoted, clients cannot \
+                        reach it";
             cluster.note(place, note);
             // Where there is none, each client is its own.
             let only = (cluster.count(METASTORE) != 0).then(|| METASTORE.to_string());
@@ -209,7 +214,8 @@ impl Stack {
         }
         let is_galera = |line: &&Line| line.key == "wsrep_cluster_address";
         if let Some(line) = self.my_cnf.iter().flatten().find(is_galera) {
-            cluster.note(line.place, "Galera has no model: a primary and its replicas stand in");
+            cluster
+                .note(line.place, "Galera is not modelled; using a primary with replicas instead");
         }
         let enabled = |sides: [&str; 2]| {
             let keys = sides.map(|side| format!("rpl_semi_sync_{side}_enabled"));
@@ -218,12 +224,14 @@ impl Stack {
         };
         let Some(line) = enabled(["master", "source"]) else { return };
         if enabled(["slave", "replica"]).is_none() {
-            let note = "no file has rpl_semi_sync_slave_enabled on: replicas are taken to have \
-                        it; without it none acknowledges, and commits soon wait no more";
+            let note = "no file enables rpl_semi_sync_slave_enabled; assuming the replicas enable \
+                        it (otherwise none acknowledges, and replication falls back to \
+                        asynchronous)";
             cluster.note(line.place, note);
         }
         if cluster.count(DATABASE) == 1 {
-            let note = "commits wait for a replica: one on a host of its own stands in";
+            let note =
+                "semi-synchronous replication needs a replica; assuming one on a separate host";
             cluster.note(line.place, note);
             cluster.run("database-replica", Run::of(DATABASE));
         }
@@ -242,7 +250,7 @@ impl Stack {
             sections.filter(|section| !BALANCED.iter().any(|(ports, ..)| leads_to(section, ports)))
         {
             let title = &section.title;
-            let note = "leads to no Metastore, Impala daemon or database: left out";
+            let note = "is skipped: it has no Metastore, Impala or database backends";
             let note = format!("`{title}` {note}");
             cluster.note(section.place, &note);
         }
@@ -256,8 +264,8 @@ impl Stack {
                 lines.extend(said.remove(HTTPCHK).map(|line| first.unread(&line)));
             } else if cluster.is_postgres && !said.contains_key(HTTPCHK) {
                 let (value, note) = match first.has_own_check {
-                    true => ("yes", "its own check is taken to find the primary"),
-                    false => ("no", "it leads writers to standbys, too"),
+                    true => ("yes", "assuming the custom health check finds the primary"),
+                    false => ("no", "HAProxy also routes writes to standbys"),
                 };
                 cluster.note(first.place, &format!("no `option httpchk`: {note}"));
                 said.insert(HTTPCHK.to_string(), Line::new(HTTPCHK, value, first.place));
@@ -288,7 +296,7 @@ fn overruled(other: &Section, first: &Section, cluster: &mut Cluster) -> Vec<Lin
     let differs = other.settings.values().filter(|line| !says(&first.settings, line));
     let unread: Vec<Line> = differs.map(|line| other.unread(line)).collect();
     if !unread.is_empty() || other.settings.len() != first.settings.len() {
-        let note = format!("what `{}` says is taken for `{}`, too", first.title, other.title);
+        let note = format!("the settings of `{}` are also used for `{}`", first.title, other.title);
         cluster.note(other.place, &note);
     }
     unread
@@ -314,7 +322,7 @@ fn leads_to(section: &Section, ports: &[&str]) -> bool {
 
 /// A host of its own for whom nobody names.
 fn stand_in(cluster: &mut Cluster, role: &'static str, host: &str, place: Place) {
-    cluster.note(place, &format!("no {role} is named: one on a host of its own stands in"));
+    cluster.note(place, &format!("no {role} is configured; assuming one on a separate host"));
     cluster.run(host, Run::of(role));
 }
 
@@ -344,18 +352,21 @@ fn add_manager(cluster: &mut Cluster, lines: &mut [Line]) {
         |line: &&mut Line| line.key == FILTERS && !["", "_master_pattern_"].contains(&&*line.value);
     let mut filters = lines.iter_mut().filter(is_filter).peekable();
     if filters.peek().is_none() {
-        cluster.note(first, &format!("no {FILTERS}: it watches, and promotes nobody"));
+        cluster.note(
+            first,
+            &format!("{FILTERS} is not configured, so Orchestrator never promotes a replica"),
+        );
         return;
     }
     for line in filters {
         line.used = true;
         if !["*", ".*"].contains(&&*line.value) {
-            cluster.note(line.place, &format!("{FILTERS} is taken to match this cluster"));
+            cluster.note(line.place, &format!("assuming {FILTERS} matches this cluster"));
         }
     }
     cluster.run("orchestrator", Run::of(MANAGER));
     if cluster.count(DATABASE) == 1 {
-        cluster.note(first, "no replica is named: one on a host of its own stands in");
+        cluster.note(first, "no replica is configured; assuming one on a separate host");
         cluster.run("database-replica", Run::of(DATABASE));
     }
 }
@@ -383,17 +394,23 @@ fn add_daemons(cluster: &mut Cluster, flags: &mut [Line], table: &HostTable) -> 
         let mut hosts = table.hosts(named.filter(|(host, _)| *host != "localhost"))?;
         let count = 1 + usize::from(is_double);
         if count < hosts.len() {
-            cluster.note(first, &format!("one {role}: a second needs its enable flag"));
+            cluster.note(
+                first,
+                &format!("importing only one {role}: a second needs --enable_{role}_ha"),
+            );
             hosts.truncate(count);
         }
         for number in hosts.len()..count {
-            cluster.note(first, &format!("no host for a {role}: one of its own stands in"));
+            cluster.note(
+                first,
+                &format!("no host is configured for a {role}; assuming a separate host"),
+            );
             hosts.push(format!("{role}{}", number + 1));
         }
         hosts.iter().for_each(|host| cluster.run(host, Run::of(role)));
     }
     if cluster.count(IMPALAD) == 0 {
-        cluster.note(first, &format!("no impalad is named: {IMPALADS} stand in"));
+        cluster.note(first, &format!("no impalad is configured; assuming {IMPALADS}"));
         (1..=IMPALADS).for_each(|n| cluster.run(&format!("{IMPALAD}{n}"), Run::of(IMPALAD)));
     }
     Ok(())

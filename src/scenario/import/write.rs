@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
+use super::super::aliases::standard_name;
 use super::super::complaint::Place;
 use super::super::vocabulary::{Section, Vocabulary};
 use super::Files;
@@ -100,7 +101,10 @@ impl Writing<'_> {
         let mut out = String::new();
         let paths: Vec<&str> = files.flags().into_iter().map(|(_, path)| path).collect();
         let _ = writeln!(out, "# Imported from {}.", commented(&paths.join(", ")));
-        let _ = writeln!(out, "# Add faults here, or compare it under disasters as it is.");
+        let _ = writeln!(
+            out,
+            "# Add [[fault]] entries, or pass this design to `hadr compare` with disasters."
+        );
         for note in notes {
             let _ = writeln!(out, "# NOTE {}", commented(note));
         }
@@ -129,7 +133,7 @@ impl Writing<'_> {
                 writeln!(out, "command = \"haadmin-transition-to-active\"\narguments = [{name}]");
         }
         if !unused.is_empty() {
-            let _ = writeln!(out, "\n# Keys that no model reads ({}):", unused.len());
+            let _ = writeln!(out, "\n# Keys that the simulation does not use ({}):", unused.len());
         }
         for row in unused {
             let _ = writeln!(out, "#   {}", commented(row));
@@ -168,8 +172,8 @@ impl Writing<'_> {
             return;
         }
         let _ = writeln!(out, "\n[config.{}]", keys.section);
-        if let Some(profile) = profile {
-            let _ = writeln!(out, "profile = {} # where nothing is said", quoted(profile));
+        if let Some(profile) = profile.map(|profile| standard_name("profiles", profile)) {
+            let _ = writeln!(out, "profile = {} # provides the defaults", quoted(profile));
         }
         self.values(out, &keys.found);
         for (role, values) in &keys.overrides {
@@ -180,6 +184,7 @@ impl Writing<'_> {
 
     fn values(&self, out: &mut String, values: &Values) {
         for (name, (value, place)) in values {
+            let name = standard_name("keys", name);
             let at = place.map_or_else(|| "assumed".to_string(), |at| commented(&(self.at)(at)));
             let _ = writeln!(out, "{} = {} # {at}", quoted(name), bare_or_quoted(value));
         }

@@ -76,8 +76,10 @@ fn take_steps(
             }
             Step::Include(Include { href, place, fallback }) => {
                 if depth == INCLUDE_DEPTH_MAX {
-                    let wrong = Wrong::at(place, "includes of includes without end");
-                    return Err(sources.complaint(wrong.hint("does a file include itself?")));
+                    let wrong = Wrong::at(place, "includes are nested too deeply");
+                    return Err(
+                        sources.complaint(wrong.hint("check whether a file includes itself"))
+                    );
                 }
                 let other = beside(path, without_scheme(&href));
                 match (reader.read(&other), fallback) {
@@ -98,7 +100,7 @@ fn take_steps(
 }
 
 const FALLS_BACK: &str =
-    "the included file is not here, so its fallback is taken; the cluster may have that file";
+    "cannot read the included file, so its fallback is used; the file may exist on the cluster";
 
 /// `file:/etc/x` and `file:///etc/x` are `/etc/x`.
 fn without_scheme(href: &str) -> &str {
@@ -153,14 +155,14 @@ fn parse(source: usize, text: &str, is_included: bool) -> Result<Vec<Step>, Wron
             Event::CData(text) => state.say(&text, place)?,
             Event::GeneralRef(name) => {
                 let text = reference(&name).ok_or_else(|| {
-                    Wrong::at(place, format!("entity &{};", shortened(&name)))
-                        .hint("only &amp; &lt; &gt; &quot; &apos; and character numbers are read")
+                    Wrong::at(place, format!("unsupported entity &{};", shortened(&name)))
+                        .hint("use &amp; &lt; &gt; &quot; &apos; or a numeric character reference")
                 })?;
                 state.say(&text, place)?;
             }
             Event::DocType(doctype) if doctype.contains("<!ENTITY") => {
                 return Err(Wrong::at(place, "the document declares entities")
-                    .hint("they are a way to blow a small file up; write the values out"));
+                    .hint("entity expansion is disabled for safety; use literal values"));
             }
             Event::DocType(_) | Event::Comment(_) | Event::Decl(_) | Event::PI(_) => {}
             Event::Eof => break,
@@ -217,7 +219,8 @@ impl State {
                 || !(name == "configuration" || self.is_included && name == "property")
             {
                 let claim = format!("expected one <configuration>, found <{}>", shortened(&name));
-                let hint = "Hadoop refuses it too: put all properties into one <configuration>";
+                let hint =
+                    "Hadoop also rejects this file; put all properties in one <configuration>";
                 return Err(Wrong::at(place, claim).hint(hint));
             }
         }
@@ -233,11 +236,11 @@ impl State {
         };
         match name.as_str() {
             "name" if self.property.is_none() => {
-                self.push(Step::Ignored(place, "a <name> outside <property> sets nothing".into()));
+                self.push(Step::Ignored(place, "ignoring a <name> outside <property>".into()));
             }
             "property" => {
                 if let Some(outer) = self.property.take().filter(|outer| !outer.name.is_empty()) {
-                    self.ignore(&outer, "another <property> begins within it");
+                    self.ignore(&outer, "another <property> is nested in it");
                 }
                 self.property = Some(Property {
                     name: attribute("name")?.unwrap_or_default(),
@@ -248,7 +251,8 @@ impl State {
             }
             "include" => {
                 let href = attribute("href")?.ok_or_else(|| {
-                    Wrong::at(place, "an include without href").hint("nothing would be included")
+                    Wrong::at(place, "an include without href")
+                        .hint("add an href attribute or remove the element")
                 })?;
                 self.includes.push(Include { href, place, fallback: None });
             }

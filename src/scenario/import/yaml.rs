@@ -52,7 +52,7 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
     let mut offset = 0;
     for line in text.split_inclusive('\n') {
         if LINE_BYTES_MAX < line.len() {
-            let claim = format!("a line of {} bytes; {LINE_BYTES_MAX} are read", line.len());
+            let claim = format!("the line has {} bytes; the limit is {LINE_BYTES_MAX}", line.len());
             return Err(Wrong::at(Place { source, offset }, claim));
         }
         offset += line.len();
@@ -68,7 +68,10 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
         match event {
             Event::MappingStart(..) | Event::SequenceStart(..) => {
                 if levels.len() == DEPTH_MAX {
-                    return Err(Wrong::at(at, format!("more than {DEPTH_MAX} settings deep")));
+                    return Err(Wrong::at(
+                        at,
+                        format!("settings are nested deeper than {DEPTH_MAX} levels"),
+                    ));
                 }
                 let is_mapping = matches!(event, Event::MappingStart(..));
                 levels.push(if is_mapping { Level::Names } else { Level::List });
@@ -78,9 +81,8 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
                 over(&mut levels);
             }
             Event::Alias(_) => {
-                return Err(
-                    Wrong::at(at, "a value that stands elsewhere (`*`)").hint("write it out")
-                );
+                return Err(Wrong::at(at, "YAML aliases (`*`) are not supported")
+                    .hint("use a literal value"));
             }
             Event::Scalar(value, style, ..) => match levels.last_mut() {
                 Some(names @ Level::Names) => *names = Level::Value(value.into_owned()),
@@ -91,7 +93,7 @@ pub(super) fn read(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
                     });
                     let name = names.collect::<Vec<_>>().join(".");
                     if NAME_BYTES_MAX < name.len() {
-                        let claim = format!("its names have more than {NAME_BYTES_MAX} bytes");
+                        let claim = format!("the key path exceeds {NAME_BYTES_MAX} bytes");
                         return Err(Wrong::at(at, claim));
                     }
                     let is_quoted = style != ScalarStyle::Plain;

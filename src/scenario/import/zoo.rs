@@ -62,7 +62,7 @@ pub(super) fn read_servers(lines: &[Line]) -> Result<Vec<Server>, Wrong> {
     let has = |key: &str| lines.iter().any(|line| line.key == key);
     if let Some((line, expected)) = lines.iter().find_map(|one| Some((one, lack(one, has)?))) {
         let (key, value) = (shortened(&line.key), shortened(&line.value));
-        let claim = format!("{key}={value}: with this line no server of 3.8 starts");
+        let claim = format!("{key}={value}: ZooKeeper 3.8 cannot start with this line");
         let comment = if value.contains('#') { "; a comment needs a line of its own" } else { "" };
         return Err(Wrong::at(line.place, claim).hint(format!("expected {expected}{comment}")));
     }
@@ -74,10 +74,11 @@ pub(super) fn read_servers(lines: &[Line]) -> Result<Vec<Server>, Wrong> {
     }
     let lacked = ["initLimit", "syncLimit"].into_iter().find(|key| has("dataDir") && !has(key));
     match lacked.zip(servers.iter().filter(|server| !server.observer).nth(1)) {
-        Some((key, server)) => {
-            Err(Wrong::at(server.place, format!("no {key}: without it no server starts"))
-                .hint("ZooKeeper's sample file has initLimit=10 and syncLimit=5"))
-        }
+        Some((key, server)) => Err(Wrong::at(
+            server.place,
+            format!("{key} is not set, and ZooKeeper cannot start without it"),
+        )
+        .hint("ZooKeeper's sample file has initLimit=10 and syncLimit=5")),
         None => Ok(servers),
     }
 }
@@ -117,18 +118,21 @@ fn lack(Line { key, value, .. }: &Line, has: impl Fn(&str) -> bool) -> Option<&'
     let (is_read, expected) = match key.as_str() {
         _ if is_template(value) => return None,
         "clientPort" | "secureClientPort" => (is_port(value), "a port below 65536"),
-        "clientPortAddress" => (has("clientPort") || !has("dataDir"), "clientPort beside it"),
+        "clientPortAddress" => {
+            (has("clientPort") || !has("dataDir"), "clientPort to be set as well")
+        }
         "electionAlg" => (value == "3", "3"),
         "peerType" => (is_one_of(["participant", "observer"]), "participant or observer"),
         key if key.eq_ignore_ascii_case("dataDir") => (has("dataDir"), "dataDir"),
         key if NUMBERS.contains(&key) => (value.parse::<i32>().is_ok(), "a whole number"),
         key if SWITCHES.contains(&key) => (is_one_of(["true", "false"]), "true or false"),
-        key if key.starts_with("group.") => {
-            (value.split_terminator(':').all(|id| id.parse::<u64>().is_ok()), "ids, as in 1:2:3")
-        }
+        key if key.starts_with("group.") => (
+            value.split_terminator(':').all(|id| id.parse::<u64>().is_ok()),
+            "server IDs such as 1:2:3",
+        ),
         key if key.starts_with("server.") => {
             let port = value.split(';').nth(1)?.rsplit(':').next()?;
-            (port.is_empty() || is_port(port), "the clients' port behind the ;")
+            (port.is_empty() || is_port(port), "a client port after the ;")
         }
         _ => return None,
     };
@@ -141,9 +145,10 @@ fn observed_alone(lines: &[Line], servers: &[Server]) -> Option<Wrong> {
     let is_off =
         |line: &Line| line.key == "standaloneEnabled" && line.value.eq_ignore_ascii_case("false");
     let voters = servers.iter().filter(|server| !server.observer).count();
-    let wrong = Wrong::at(observer.place, "an observer beside one voter: no server starts");
+    let wrong =
+        Wrong::at(observer.place, "ZooKeeper cannot start with an observer and only one voter");
     (voters == 1 && !lines.iter().any(is_off))
-        .then(|| wrong.hint("expected more voters, or standaloneEnabled=false"))
+        .then(|| wrong.hint("add voters or set standaloneEnabled=false"))
 }
 
 /// A line's value as a scenario says it, which has no -1; none: it says what the stock value says.
@@ -178,10 +183,10 @@ fn no_session(lines: &[Line]) -> Option<Wrong> {
     let least = min.map_or(tick.map(|tick| 2 * tick), number)?;
     let most = max.map_or(tick.map(|tick| 20 * tick), number)?;
     let claim = format!(
-        "minSessionTimeout ({least}) is above maxSessionTimeout ({most}): no server starts"
+        "minSessionTimeout ({least}) exceeds maxSessionTimeout ({most}), so ZooKeeper cannot start"
     );
     let wrong = Wrong::at(min.or(max)?.place, claim);
-    (most < least).then(|| wrong.hint("where they are not set, they are 2 and 20 times tickTime"))
+    (most < least).then(|| wrong.hint("their defaults are 2 and 20 times tickTime"))
 }
 
 /// `QuorumPeerConfig`: each switch of SASL between servers needs the one before.
@@ -193,8 +198,11 @@ fn half_authenticated(lines: &[Line]) -> Option<Wrong> {
     };
     steps.iter().zip(&steps[1..]).find_map(|(needed, key)| {
         let line = on(key).filter(|_| on(needed).is_none())?;
-        let wrong = Wrong::at(line.place, format!("{key} without {needed}: no server starts"));
-        Some(wrong.hint("turn them on one after the other, each with a restart of all servers"))
+        let wrong = Wrong::at(
+            line.place,
+            format!("ZooKeeper cannot start with {key} unless {needed} is enabled"),
+        );
+        Some(wrong.hint("enable them one at a time, restarting all servers after each"))
     })
 }
 
@@ -206,8 +214,11 @@ fn read_server(line: &Line) -> Option<Result<Server, Wrong>> {
 
 fn parse_server(line: &Line, id: String) -> Result<Server, Wrong> {
     let wrong = || {
-        Wrong::at(line.place, format!("server.{} = \"{}\"", id, shortened(&line.value)))
-            .hint("expected host:2888:3888, perhaps with :observer and ;2181")
+        Wrong::at(
+            line.place,
+            format!("invalid address in server.{} = \"{}\"", id, shortened(&line.value)),
+        )
+        .hint("expected host:2888:3888, optionally followed by :observer and ;2181")
     };
     if id.parse::<u64>().is_err() {
         return Err(wrong());

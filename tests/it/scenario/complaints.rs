@@ -25,15 +25,15 @@ fn not_toml() {
     complains(
         "a = 'x\nb = 2\n",
         expect![[r#"
-        a.toml:1:7: not TOML: invalid literal string, expected `'`
-            a = 'x
-                  ^"#]],
+            a.toml:1:7: invalid TOML: invalid literal string, expected `'`
+                a = 'x
+                      ^"#]],
     );
     complains(
         "",
         expect![
-            "a.toml:1:1: no [topology]: nothing can run; a file with nothing but faults is a \
-             disaster, for `compare`"
+            "a.toml:1:1: [topology] is missing; add it, or keep only name, about, every and \
+             [[fault]] to define a disaster"
         ],
     );
 }
@@ -97,16 +97,16 @@ fn values_of_the_wrong_kind() {
     complains(
         "[topology.roles]\nnamenode = \"two\"\n",
         expect![[r#"
-        a.toml:2:12: expected a whole number or a table or a list, found a text
-            namenode = "two"
-                       ^"#]],
+            a.toml:2:12: expected a whole number or a table or a list, found a string
+                namenode = "two"
+                           ^"#]],
     );
     complains(
         "[topology.roles]\nnamenode = -2\n",
         expect![[r#"
-        a.toml:2:12: expected a whole number of at most 18446744073709551615, not below zero
-            namenode = -2
-                       ^"#]],
+            a.toml:2:12: expected a whole number from 0 to 18446744073709551615
+                namenode = -2
+                           ^"#]],
     );
     complains(
         "[topology.roles]\nnamenode = 99999\n",
@@ -118,9 +118,9 @@ fn values_of_the_wrong_kind() {
     cluster_complains(
         "[run]\nhorizon = 60\n",
         expect![[r#"
-        a.toml:8:11: expected a span such as "500ms" or "60s", found a number; a bare number has no unit
-            horizon = 60
-                      ^"#]],
+            a.toml:8:11: expected a duration such as "500ms" or "60s", found a number; add a unit and quote the value
+                horizon = 60
+                          ^"#]],
     );
     cluster_complains(
         "[run]\nhorizon = \"60 parsecs\"\n",
@@ -132,21 +132,21 @@ fn values_of_the_wrong_kind() {
     cluster_complains(
         "[run]\nhorizon = \"0s\"\n",
         expect![[r#"
-        a.toml:8:11: a run of no time
-            horizon = "0s"
-                      ^"#]],
+            a.toml:8:11: `horizon` must be greater than zero
+                horizon = "0s"
+                          ^"#]],
     );
     cluster_complains(
         "[network.wan]\nloss = 1.5\n",
         expect![[r#"
-        a.toml:8:8: a fraction above 1
-            loss = 1.5
-                   ^"#]],
+            a.toml:8:8: expected a fraction from 0 to 1
+                loss = 1.5
+                       ^"#]],
     );
     complains(
         &format!("objectives = [\"rto\"]\n{CLUSTER}"),
         expect![[r#"
-            a.toml:1:15: "rto" compares nothing; such as "rto_p99 < 60s" or "lost_acked = 0"
+            a.toml:1:15: objective "rto" has no comparison operator; for example, "rto_p99 < 60s" or "lost_acked = 0"
                 objectives = ["rto"]
                               ^"#]],
     );
@@ -164,14 +164,14 @@ fn upstream_keys() {
     cluster_complains(
         "[config.hdfs]\n\"dfs.ha.log-roll.period\" = \"often\"\n",
         expect![[r#"
-        a.toml:8:28: dfs.ha.log-roll.period: unknown unit "often" in "often"; use ns, us, ms, s, m, h or d; How long since the last roll before the standby asks the active to roll; seconds.
-            "dfs.ha.log-roll.period" = "often"
-                                       ^"#]],
+            a.toml:8:28: dfs.ha.log-roll.period: unknown unit "often" in "often"; use ns, us, ms, s, m, h or d; Time since the last log roll after which the standby requests another (seconds).
+                "dfs.ha.log-roll.period" = "often"
+                                           ^"#]],
     );
     cluster_complains(
         "[config.hfds]\n",
         expect![[r#"
-            a.toml:7:9: unknown section of keys "hfds"; did you mean "hdfs"?
+            a.toml:7:9: unknown configuration section "hfds"; did you mean "hdfs"?
                 [config.hfds]
                         ^"#]],
     );
@@ -186,9 +186,9 @@ fn upstream_keys() {
     cluster_complains(
         &format!("[config.hdfs]\n{both}"),
         expect![[r#"
-        a.toml:8:1: "fs.checkpoint.period" is another name of dfs.namenode.checkpoint.period; both stand here
-            "fs.checkpoint.period" = 1
-            ^"#]],
+            a.toml:8:1: "fs.checkpoint.period" is an alias of dfs.namenode.checkpoint.period, and both are set; remove one
+                "fs.checkpoint.period" = 1
+                ^"#]],
     );
 }
 
@@ -198,50 +198,50 @@ fn faults_that_make_no_sense() {
     cluster_complains(
         &fault("at = \"1s\"\n"),
         expect![[r#"
-        a.toml:7:1: until when? there is no default; for = "20s", until = "never", or until = { mark = … }
-            [[fault]]
-            ^"#]],
+            a.toml:7:1: the fault has no end; add for = "20s", until = "never" or until = { tracepoint = … }
+                [[fault]]
+                ^"#]],
     );
     cluster_complains(
         &fault("for = \"1s\"\n"),
         expect![[r#"
-        a.toml:7:1: when? a fault has `at` or `on`; at = "60s", or on = { mark = … }
-            [[fault]]
-            ^"#]],
+            a.toml:7:1: the fault has no start time or trigger; add at = "60s" or on = { tracepoint = … }
+                [[fault]]
+                ^"#]],
     );
     cluster_complains(
         &fault("at = \"1s\"\nfor = \"1s\"\nfrom = \"zk1\"\n"),
         expect![[r#"
-            a.toml:12:1: `kill` takes no `from`
+            a.toml:12:1: `kill` does not accept `from`
                 from = "zk1"
                 ^"#]],
     );
     cluster_complains(
         &fault("on = { nth = 2 }\nfor = \"1s\"\n"),
         expect![[r#"
-        a.toml:10:6: a trigger has one of mark, note, claimed, lost, over
-            on = { nth = 2 }
-                 ^"#]],
+            a.toml:10:6: a trigger needs exactly one of tracepoint, event, claimed, lost, over
+                on = { nth = 2 }
+                     ^"#]],
     );
     let mark = "mark = \"qjm/accept-recovery:sent\"";
     cluster_complains(
         &fault(&format!("on = {{ {mark}, effects = 0, by = \"nn1\" }}\nfor = \"1s\"\n")),
         expect![[r#"
-            a.toml:10:61: no `by` with `effects`: the target itself passes the mark
+            a.toml:10:61: cannot combine `by` with `effects`: the tracepoint is always counted in the target
                 on = { mark = "qjm/accept-recovery:sent", effects = 0, by = "nn1" }
                                                                             ^"#]],
     );
     cluster_complains(
         &fault("on = { claimed = \"active\", effects = 0 }\nfor = \"1s\"\n"),
         expect![[r#"
-            a.toml:10:38: `effects` are counted from a `mark`; on = { mark = "engine/disk-write", nth = 3, effects = 0 }
+            a.toml:10:38: `effects` needs a `tracepoint`; on = { tracepoint = "engine/disk-write", nth = 3, effects = 0 }
                 on = { claimed = "active", effects = 0 }
                                                      ^"#]],
     );
     cluster_complains(
         &fault(&format!("at = \"1s\"\nuntil = {{ {mark}, effects = 0 }}\n")),
         expect![[r#"
-            a.toml:11:56: `effects` tell how a fault strikes, not how it ends
+            a.toml:11:56: `effects` is allowed in `on`, but not in `until`
                 until = { mark = "qjm/accept-recovery:sent", effects = 0 }
                                                                        ^"#]],
     );
@@ -249,7 +249,7 @@ fn faults_that_make_no_sense() {
     cluster_complains(
         &format!("{stop}on = {{ {mark}, effects = 0 }}\nfor = \"1s\"\n"),
         expect![[r#"
-            a.toml:10:53: `stop` does not strike in the middle of a step; kill and power-loss do
+            a.toml:10:53: `stop` does not support `effects`; use kill or power-loss
                 on = { mark = "qjm/accept-recovery:sent", effects = 0 }
                                                                     ^"#]],
     );
@@ -263,15 +263,15 @@ fn faults_that_make_no_sense() {
     cluster_complains(
         "[[fault]]\nkind = \"kill\"\n",
         expect![[r#"
-        a.toml:7:1: "target" is missing: whom
-            [[fault]]
-            ^"#]],
+            a.toml:7:1: missing required field "target" (the processes or hosts to affect)
+                [[fault]]
+                ^"#]],
     );
     let restart = "[[fault]]\nkind = \"restart\"\ntarget = \"journalnode\"\nat = \"1s\"\n";
     cluster_complains(
         &format!("{restart}until = \"never\"\n"),
         expect![[r#"
-            a.toml:11:9: `restart` is an act, without end
+            a.toml:11:9: `restart` is a one-off action; remove `for` or `until`
                 until = "never"
                         ^"#]],
     );
@@ -279,7 +279,7 @@ fn faults_that_make_no_sense() {
     cluster_complains(
         admin,
         expect![[r#"
-            a.toml:8:8: `admin` needs `command`; known: haadmin-failover, haadmin-transition-to-active
+            a.toml:8:8: `admin` needs `command`; expected one of: haadmin-failover, haadmin-transition-to-active
                 kind = "admin"
                        ^"#]],
     );
@@ -311,17 +311,17 @@ fn faults_that_say_too_little_or_too_much() {
             "loss",
             "share = 1\n",
             expect![[r#"
-            a.toml:11:9: nothing is left; kind = "cut"
-                share = 1
-                        ^"#]],
+                a.toml:11:9: `loss` needs a `share` below 1; use kind = "network-partition" to drop all packets
+                    share = 1
+                            ^"#]],
         ),
         (
             "delay",
             "by = \"-1s\"\n",
             expect![[r#"
-            a.toml:11:6: nothing comes before it was sent
-                by = "-1s"
-                     ^"#]],
+                a.toml:11:6: a delay must not be negative
+                    by = "-1s"
+                         ^"#]],
         ),
         (
             "cpu-slow",
@@ -335,7 +335,7 @@ fn faults_that_say_too_little_or_too_much() {
             "clock-drift",
             "ppm = 0\n",
             expect![[r#"
-                a.toml:11:7: expected a number from -100000 to 100000, not 0
+                a.toml:11:7: expected a non-zero number from -100000 to 100000
                     ppm = 0
                           ^"#]],
         ),
@@ -343,9 +343,9 @@ fn faults_that_say_too_little_or_too_much() {
             "restore",
             "",
             expect![[r#"
-            a.toml:8:8: `restore` needs `from`; from = "snn1", or taken = "30s": its own
-                kind = "restore"
-                       ^"#]],
+                a.toml:8:8: `restore` needs `from`; from = "snn1", or taken = "30s" for the target's own backup
+                    kind = "restore"
+                           ^"#]],
         ),
         (
             "message-lost",
@@ -361,16 +361,16 @@ fn faults_that_say_too_little_or_too_much() {
     cluster_complains(
         &fault("kill", "actor", ""),
         expect![[r#"
-        a.toml:9:10: nobody sets off what strikes on the clock; on = { mark = … }
-            target = "actor"
-                     ^"#]],
+            a.toml:9:10: target "actor" needs a trigger; add on = { tracepoint = … }
+                target = "actor"
+                         ^"#]],
     );
     cluster_complains(
         &fault("kill", "sshd@nn3", ""),
         expect![[r#"
-        a.toml:9:10: unknown role "sshd"; known: zookeeper, journalnode, namenode, zkfc, secondary-namenode, filer, hdfs-client
-            target = "sshd@nn3"
-                     ^"#]],
+            a.toml:9:10: unknown role "sshd"; expected one of: zookeeper, journalnode, namenode, zkfc, secondary-namenode, filer, hdfs-client
+                target = "sshd@nn3"
+                         ^"#]],
     );
 }
 
@@ -379,37 +379,37 @@ fn topologies_that_cannot_stand() {
     complains(
         "[topology.roles]\nnamenode = 1\nzkfc = 2\n",
         expect![[r#"
-        a.toml:3:8: 2 zkfc for 1 namenode; each stands beside a namenode; say where with `on`
-            zkfc = 2
-                   ^"#]],
+            a.toml:3:8: cannot place 2 zkfc on 1 namenode hosts; each needs its own namenode host; lower the count or set `on`
+                zkfc = 2
+                       ^"#]],
     );
     complains(
         "[topology]\n",
         expect![[r#"
-        a.toml:1:1: no process runs anywhere; [topology.roles] counts them, [[topology.host]] places them
-            [topology]
-            ^"#]],
+            a.toml:1:1: the topology has no processes; set counts in [topology.roles], or list roles in `runs` of a [[topology.host]]
+                [topology]
+                ^"#]],
     );
     let twice = "[[topology.host]]\nname = \"a\"\n[[topology.host]]\nname = \"a\"\n";
     complains(
         twice,
         expect![[r#"
-        a.toml:4:8: "a" stands twice
-            name = "a"
-                   ^"#]],
+            a.toml:4:8: duplicate name "a"; choose a unique one
+                name = "a"
+                       ^"#]],
     );
     let rack = "[[topology.host]]\nname = \"a\"\nrack = \"r9\"\nruns = [\"namenode\"]\n";
     complains(
         rack,
         expect![[r#"
-        a.toml:3:8: unknown rack "r9"; known: rack1
-            rack = "r9"
-                   ^"#]],
+            a.toml:3:8: unknown rack "r9"; expected one of: rack1
+                rack = "r9"
+                       ^"#]],
     );
     complains(
         "[topology.roles]\nzookeeper = 3\n[[workload]]\nservice = \"hdfs-meta-write\"\n",
         expect![[r#"
-            a.toml:4:11: hdfs-meta-write needs a namenode, and there is none
+            a.toml:4:11: service hdfs-meta-write needs the role namenode; add it to the topology
                 service = "hdfs-meta-write"
                           ^"#]],
     );

@@ -87,7 +87,10 @@ fn what_hadoop_does_not_read_there_is_not_taken() {
     let pinned = core.replace("77</value>", "77</value><final>true</final>");
     assert!(is_taken(&import(&pinned).expect("the example").toml, txns));
     let dotted = properties(&[("dfs.nameservices", "a.b"), ("dfs.ha.namenodes.a.b", "nn1,nn2")]);
-    assert!(import_files(&[("hdfs-site.xml", &dotted)]).is_err_and(|why| why.contains("no dot")));
+    assert!(
+        import_files(&[("hdfs-site.xml", &dotted)])
+            .is_err_and(|why| why.contains("does not support dots"))
+    );
 }
 
 #[test]
@@ -154,7 +157,7 @@ fn hive_site_names_metastores_and_their_database() {
 
     let client = properties(&[("hive.metastore.uris", "thrift://a:9083")]);
     let notes = import(&[("hive-site.xml", &client)]).unwrap().notes;
-    assert!(notes[0].contains("a database on a host of its own stands in"), "{notes:?}");
+    assert!(notes[0].contains("assuming one database on a separate host"), "{notes:?}");
     let none = properties(&[("hive.metastore.warehouse.dir", "/w")]);
     let embedded = import(&[("hive-site.xml", &none)]).unwrap();
     assert_eq!(roles(&runs_with(&words, &embedded)), ["db1 database"]);
@@ -174,7 +177,7 @@ fn the_shipped_example_becomes_a_scenario_that_says_where_each_value_came_from()
     assert_eq!(config.get(DFS_HA_FENCING_METHODS), "sshfence\nshell(/bin/true)");
     expect![[r##"
         # Imported from core-site.xml, hdfs-site.xml, zoo.cfg, hosts.
-        # Add faults here, or compare it under disasters as it is.
+        # Add [[fault]] entries, or pass this design to `hadr compare` with disasters.
 
         [[topology.site]]
         name = "dc1"
@@ -239,11 +242,11 @@ fn the_shipped_example_becomes_a_scenario_that_says_where_each_value_came_from()
         ]
 
         [config.core]
-        profile = "hadoop-3.4" # where nothing is said
+        profile = "hadoop-3.4" # provides the defaults
         "ipc.client.connect.max.retries.on.timeouts" = 3 # core-site.xml:26
 
         [config.hdfs]
-        profile = "hadoop-3.4" # where nothing is said
+        profile = "hadoop-3.4" # provides the defaults
         "dfs.blocksize" = 268435456 # hdfs-site.xml:79
         "dfs.client.failover.proxy.provider.warehouse" = "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider" # hdfs-site.xml:41
         "dfs.ha.automatic-failover.enabled" = true # hdfs-site.xml:45
@@ -261,7 +264,7 @@ fn the_shipped_example_becomes_a_scenario_that_says_where_each_value_came_from()
         "ha.zookeeper.session-timeout.ms" = 10000 # core-site.xml:14
 
         [config.zookeeper]
-        profile = "zookeeper-3.8" # where nothing is said
+        profile = "zookeeper-3.8" # provides the defaults
         "initLimit" = 10 # zoo.cfg:3
         "maxClientCnxns" = 100 # zoo.cfg:8
         "syncLimit" = 5 # zoo.cfg:4
@@ -273,7 +276,7 @@ fn the_shipped_example_becomes_a_scenario_that_says_where_each_value_came_from()
         rate = "20/s"
         group = "warehouse"
 
-        # Keys that no model reads (8):
+        # Keys that the simulation does not use (8):
         #   core-site.xml:18: hadoop.tmp.dir = /data/tmp/${user.name}
         #   core-site.xml:22: io.file.buffer.size = 131072
         #   hdfs-site.xml:33: dfs.journalnode.edits.dir = /data/jn
@@ -343,9 +346,9 @@ fn a_cluster_that_is_only_reached_from_here_is_left_out() {
     let imported = import_files(&[("hdfs-site.xml", &hdfs)]).unwrap();
     assert_eq!(roles(&runs(&imported)), ["jn1 host-c", "a host-a", "b host-b"]);
     expect![[r#"
-        hdfs-site.xml:2: no dfs.ha.namenodes.old: nameservice old is left out
-        hdfs-site.xml:2: no dfs.namenode.shared.edits.dir for remote: another cluster, left out
-        hdfs-site.xml:3: no automatic failover: an operator makes the first NameNode active"#]]
+        hdfs-site.xml:2: dfs.ha.namenodes.old is not set; skipping nameservice old
+        hdfs-site.xml:2: dfs.namenode.shared.edits.dir is not set for remote; skipping it as a remote cluster
+        hdfs-site.xml:3: automatic failover is off; assuming an operator makes the first NameNode active"#]]
     .assert_eq(&imported.notes.join("\n"));
 }
 
@@ -406,17 +409,17 @@ fn what_was_read_otherwise_than_written_is_noted() {
     let imported = import_files(&files).unwrap();
     runs(&imported);
     expect![[r#"
-        core-site.xml:2: fs.defaultFs is not fs.defaultFS: Hadoop reads neither host nor nameservice
-        core-site.xml:3: only ',' parts this list: as written, no controller ever reaches what is run together; imported as if it were parted
-        core-site.xml:3: z2 of ha.zookeeper.quorum: no voter of zoo.cfg; controllers are taken to reach all voters, as by a balancer (--hosts tells of a host's other names)
-        hdfs-site.xml:2: no dfs.client.failover.proxy.provider.ns: clients of these files do not know how to fail over
-        hdfs-site.xml:8: dfs.ha.nn.not-become-active-in-safemode stands again: the later "yes" wins
-        hdfs-site.xml:8: dfs.ha.nn.not-become-active-in-safemode: neither true nor false: the stock value is taken
-        hdfs-site.xml:10: dfs.namenode.name.dir: "/data/${user.name}" refers to nothing known here
-        hdfs-site.xml:11: what org.example.Pdu(7) does is not known here: it is taken to succeed; hadr.fencing.shell.outcomes can say otherwise
-        hdfs-site.xml:11: what shell(/opt/fence.sh $target_host) does is not known here: it is taken to succeed; hadr.fencing.shell.outcomes can say otherwise
-        zoo.cfg:2: ZooKeeper reads `server.`, in small letters, and ignores this line
-        zoo.cfg:6: server.2 is an observer: it has no vote and is left out"#]].assert_eq(&imported.notes.join("\n"));
+        core-site.xml:2: Hadoop ignores fs.defaultFs because keys are case-sensitive; use fs.defaultFS
+        core-site.xml:3: ZKFCs cannot reach servers in this list that are not separated by commas; imported as if they were
+        core-site.xml:3: ha.zookeeper.quorum lists z2, not among the voters in zoo.cfg; assuming ZKFCs reach all voters, as through a load balancer (declare host aliases with --hosts)
+        hdfs-site.xml:2: dfs.client.failover.proxy.provider.ns is not set, so clients that use these files cannot fail over
+        hdfs-site.xml:8: dfs.ha.nn.not-become-active-in-safemode is neither true nor false; using the default
+        hdfs-site.xml:8: dfs.ha.nn.not-become-active-in-safemode is set more than once; using the later value "yes"
+        hdfs-site.xml:10: dfs.namenode.name.dir: "/data/${user.name}" refers to an undefined variable
+        hdfs-site.xml:11: assuming the fencing method org.example.Pdu(7) always succeeds; set hadr.fencing.shell.outcomes to change this
+        hdfs-site.xml:11: assuming the fencing method shell(/opt/fence.sh $target_host) always succeeds; set hadr.fencing.shell.outcomes to change this
+        zoo.cfg:2: ZooKeeper ignores this line; write `server.` in lower case
+        zoo.cfg:6: skipping server.2: it is an observer and does not vote"#]].assert_eq(&imported.notes.join("\n"));
     expect![[r#"
         core-site.xml:2: fs.defaultFs = hdfs://ns
         zoo.cfg:2: Server.1 = z1:2888:3888"#]]
@@ -429,7 +432,11 @@ fn a_clients_file_runs_with_stock_servers_in_the_place_of_unknown_ones() {
     let imported = import_files(&[("hdfs-site.xml", &hdfs)]).unwrap();
     assert!(imported.client_only);
     assert_eq!(roles(&runs(&imported)).len(), 3 + 3 + 2 + 2);
-    assert!(imported.notes[1].contains("the servers' side is unknown"), "{:?}", imported.notes);
+    assert!(
+        imported.notes[1].contains("treated as a client configuration"),
+        "{:?}",
+        imported.notes
+    );
 }
 
 #[test]
@@ -480,9 +487,9 @@ fn what_cannot_be_imported_is_said_at_its_line() {
     complains(
         "<property><name>a</name></property>\n<property/>",
         expect![[r#"
-        hdfs-site.xml:1:1: expected one <configuration>, found <property>; Hadoop refuses it too: put all properties into one <configuration>
-            <property><name>a</name></property>
-            ^"#]],
+            hdfs-site.xml:1:1: expected one <configuration>, found <property>; Hadoop also rejects this file; put all properties in one <configuration>
+                <property><name>a</name></property>
+                ^"#]],
     );
     complains(
         "<configuration>\n<property>\n</configuration>",
@@ -494,17 +501,17 @@ fn what_cannot_be_imported_is_said_at_its_line() {
     complains(
         "<configuration>\n<property><name>a &b; c</name>",
         expect![[r#"
-        hdfs-site.xml:2:19: entity &b;; only &amp; &lt; &gt; &quot; &apos; and character numbers are read
-            <property><name>a &b; c</name>
-                              ^"#]],
+            hdfs-site.xml:2:19: unsupported entity &b;; use &amp; &lt; &gt; &quot; &apos; or a numeric character reference
+                <property><name>a &b; c</name>
+                                  ^"#]],
     );
     let bomb = "<!DOCTYPE x [\n<!ENTITY a \"aaaa\">\n<!ENTITY b \"&a;&a;\">\n]>\n<configuration/>";
     complains(
         bomb,
         expect![[r#"
-        hdfs-site.xml:1:1: the document declares entities; they are a way to blow a small file up; write the values out
-            <!DOCTYPE x [
-            ^"#]],
+            hdfs-site.xml:1:1: the document declares entities; entity expansion is disabled for safety; use literal values
+                <!DOCTYPE x [
+                ^"#]],
     );
     complains(
         &format!("<configuration>{}", "<a>".repeat(100_000)),
@@ -516,35 +523,35 @@ fn what_cannot_be_imported_is_said_at_its_line() {
     complains(
         &properties(&[&PAIR[..3], &PAIR[4..]].concat()),
         expect![[r#"
-            hdfs-site.xml:3:17: no dfs.namenode.rpc-address.ns.b: where does b run?
+            hdfs-site.xml:3:17: dfs.namenode.rpc-address.ns.b is not set; add it to give the host of b
                 <property><name>dfs.ha.namenodes.ns</name><value>a,b</value></property>
                                 ^"#]],
     );
     complains(
         &pair_and(&[("dfs.ha.tail-edits.period", "soon")]),
         expect![[r#"
-            hdfs-site.xml:7:17: dfs.ha.tail-edits.period: unknown unit "soon" in "soon"; use ns, us, ms, s, m, h or d; Pause between two rounds of the standby's tailer; seconds.
+            hdfs-site.xml:7:17: dfs.ha.tail-edits.period: unknown unit "soon" in "soon"; use ns, us, ms, s, m, h or d; Interval at which the standby tails the edit log (seconds).
                 <property><name>dfs.ha.tail-edits.period</name><value>soon</value></property>
                                 ^"#]],
     );
     complains(
         &pair_and(&[("dfs.namenode.rpc-address.ns.b", "{{ nn2 }}:8020")]),
         expect![[r#"
-            hdfs-site.xml:7:17: "{{ nn2 }}" is no host; a template? render it first
+            hdfs-site.xml:7:17: invalid host name "{{ nn2 }}"; if the file is a template, render it first
                 <property><name>dfs.namenode.rpc-address.ns.b</name><value>{{ nn2 }}:8020</value></property>
                                 ^"#]],
     );
     complains(
         &pair_and(&[("dfs.namenode.rpc-address.ns.b", "__NN2__:8020")]),
         expect![[r#"
-            hdfs-site.xml:7:17: "__NN2__" is no host; a template? render it first
+            hdfs-site.xml:7:17: invalid host name "__NN2__"; if the file is a template, render it first
                 <property><name>dfs.namenode.rpc-address.ns.b</name><value>__NN2__:8020</value></property>
                                 ^"#]],
     );
     complains(
         &pair_and(&[("dfs.ha.automatic-failover.enabled", "true")]),
         expect![[r#"
-            hdfs-site.xml:7:17: automatic failover, and no ZooKeeper anywhere; ha.zookeeper.quorum stands in core-site.xml; zoo.cfg lists the servers
+            hdfs-site.xml:7:17: automatic failover is enabled, but no ZooKeeper servers are configured; pass a core-site.xml that sets ha.zookeeper.quorum, or a zoo.cfg
                 <property><name>dfs.ha.automatic-failover.enabled</name><value>true</value></property>
                                 ^"#]],
     );
@@ -552,25 +559,25 @@ fn what_cannot_be_imported_is_said_at_its_line() {
     complains(
         include,
         expect![[r#"
-        hdfs-site.xml:2:1: includes of includes without end; does a file include itself?
-            <include href="hdfs-site.xml"/>
-            ^"#]],
+            hdfs-site.xml:2:1: includes are nested too deeply; check whether a file includes itself
+                <include href="hdfs-site.xml"/>
+                ^"#]],
     );
     let ok = pair_and(&[]);
     refused(
         &[("hdfs-site.xml", &ok), ("zoo.cfg", "server.1=z1\n")],
         expect![[r#"
-        zoo.cfg:1:1: server.1 = "z1"; expected host:2888:3888, perhaps with :observer and ;2181
-            server.1=z1
-            ^"#]],
+            zoo.cfg:1:1: invalid address in server.1 = "z1"; expected host:2888:3888, optionally followed by :observer and ;2181
+                server.1=z1
+                ^"#]],
     );
     let same = "server.1=z:2888:3888\nserver.2=z:2889:3888\n";
     refused(
         &[("hdfs-site.xml", &ok), ("zoo.cfg", same)],
         expect![[r#"
-        zoo.cfg:2:1: server.2: z has this port already; such servers form no ensemble
-            server.2=z:2889:3888
-            ^"#]],
+            zoo.cfg:2:1: server.2: another server on z already uses this port; give each server its own host or ports
+                server.2=z:2889:3888
+                ^"#]],
     );
 }
 
@@ -583,8 +590,8 @@ fn bytes_that_are_no_text_and_files_without_measure_are_refused() {
     };
     expect!["h.xml: not UTF-8: line 2, byte 16 of the file"]
         .assert_eq(&of(b"<configuration>\n\xff\xfe".to_vec()));
-    expect!["h.xml: 1048577 bytes; at most 1048576 are read"]
-        .assert_eq(&of(vec![b' '; (1 << 20) + 1]));
+    let oversized = vec![b' '; (1 << 20) + 1];
+    expect!["h.xml: the file has 1048577 bytes; the limit is 1048576"].assert_eq(&of(oversized));
     let unused: String = (0..70_000).map(|n| format!("k{n}=1\n")).collect();
     let why = import_files(&[("zoo.cfg", &unused)]).expect_err("nobody could read it");
     assert!(why.contains("these files make a scenario of"), "{why}");
@@ -599,10 +606,10 @@ fn a_crowd_is_refused_before_it_costs_anything() {
         1,
     );
     let complaint = import_files(&[("core-site.xml", CORE), ("hdfs-site.xml", &many)]);
-    assert!(complaint.is_err_and(|why| why.contains("dfs.nameservices names 100000 places")));
+    assert!(complaint.is_err_and(|why| why.contains("dfs.nameservices lists 100000 entries")));
     let servers: String = (1..30_000).map(|n| format!("server.{n}=h{n}:2888:3888\n")).collect();
     let complaint = import_files(&[("zoo.cfg", &servers)]);
-    assert!(complaint.is_err_and(|why| why.contains("server names 29999 places")));
+    assert!(complaint.is_err_and(|why| why.contains("server lists 29999 entries")));
 }
 
 proptest! {

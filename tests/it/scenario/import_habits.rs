@@ -41,23 +41,27 @@ fn host_of(scenario: &Scenario, process: &str) -> usize {
 fn what_no_daemon_starts_with_is_refused() {
     let without_limits = format!("dataDir=/data\ninitLimit=10\n{SERVERS}");
     for (key, zoo, why) in [
-        ((SHARED, "qjournal://j1:8485;j2:8485;j3:8485"), "", "names no journal"),
-        ((SHARED, "qjournal://j1:8485; j2:8485; j3:8485/ns"), "", "names no journal"),
-        (("dfs.journalnode.edits.dir", "file:///data/jn"), "", "no JournalNode starts"),
-        (("dfs.journalnode.edits.dir", "/data/jn"), without_limits.as_str(), "no syncLimit"),
-        ((SHARED, "qjournal://j1:8485/ns/"), "", "with the id \"ns/\""),
-        ((SHARED, "qjournal://j1:8485/.ns"), "", "with the id \".ns\""),
-        (("dfs.ha.namenode.id", "c"), "", "no NameNode starts as \"c\""),
-        (("dfs.nameservice.id", "other"), "", "no NameNode starts as \"other\""),
+        ((SHARED, "qjournal://j1:8485;j2:8485;j3:8485"), "", "must have a journal ID"),
+        ((SHARED, "qjournal://j1:8485; j2:8485; j3:8485/ns"), "", "must have a journal ID"),
+        (("dfs.journalnode.edits.dir", "file:///data/jn"), "", "JournalNodes cannot start"),
+        (
+            ("dfs.journalnode.edits.dir", "/data/jn"),
+            without_limits.as_str(),
+            "syncLimit is not set",
+        ),
+        ((SHARED, "qjournal://j1:8485/ns/"), "", "invalid journal ID \"ns/\""),
+        ((SHARED, "qjournal://j1:8485/.ns"), "", "invalid journal ID \".ns\""),
+        (("dfs.ha.namenode.id", "c"), "", "unknown NameNode ID \"c\""),
+        (("dfs.nameservice.id", "other"), "", "unknown NameNode ID \"other\""),
         (("a", "b"), "tickTime=2000\nminSessionTimeout=60000", "maxSessionTimeout (40000)"),
         (("a", "b"), "dataDir=/d\nmaxSessionTimeout=5000", "minSessionTimeout (6000)"),
-        (("a", "b"), "minSessionTimeout=3\nmaxSessionTimeout=2", "no server starts"),
-        (("a", "b"), "quorum.auth.learnerRequireSasl=true", "without quorum.auth.enableSasl"),
+        (("a", "b"), "minSessionTimeout=3\nmaxSessionTimeout=2", "ZooKeeper cannot start"),
+        (("a", "b"), "quorum.auth.learnerRequireSasl=true", "unless quorum.auth.enableSasl"),
         (("dfs.namenode.handler.count", "0"), "", "more than 0"),
         (("dfs.namenode.service.handler.count", "0"), "", "more than 0"),
         (("a", "b"), "syncLimit=-1", "syncLimit: "),
-        (("ipc.maximum.data.length", "500000"), "", "no NameNode starts"),
-        (("ha.health-monitor.check-interval.ms", "-1"), "", "not negative, found \"-1\""),
+        (("ipc.maximum.data.length", "500000"), "", "NameNodes cannot start"),
+        (("ha.health-monitor.check-interval.ms", "-1"), "", "non-negative duration, found \"-1\""),
     ] {
         let refused = import_files(&[("hdfs-site.xml", &pair_and(&[key])), ("zoo.cfg", zoo)]);
         assert!(refused.as_ref().is_err_and(|said| said.contains(why)), "{key:?}: {refused:?}");
@@ -112,7 +116,7 @@ fn a_zero_that_means_something_else_upstream_is_not_passed_on_in_silence() {
     let keys = [("dfs.datanode.socket.write.timeout", "0")];
     let imported = imported(&keys, &[("zoo.cfg", "minSessionTimeout=0")]);
     assert!(imported.toml.contains("\"minSessionTimeout\" = 1 #"), "{}", imported.toml);
-    assert_noted(&imported, "clients of 3.4.1");
+    assert_noted(&imported, "3.4.1 clients");
 }
 
 #[test]
@@ -131,7 +135,7 @@ fn a_server_that_listens_everywhere_is_the_host_that_no_other_line_names() {
 #[test]
 fn a_host_with_two_names_is_noted() {
     let long = [(SHARED, "qjournal://host-a.corp:8485/ns")];
-    assert_noted(&imported(&long, &[]), "host-a and host-a.corp are taken for two hosts");
+    assert_noted(&imported(&long, &[]), "host-a and host-a.corp are treated as two hosts");
     let one = runs(&imported(&long, &[("hosts", "10.0.0.1 host-a.corp host-a")]));
     assert_eq!(host_of(&one, "jn1"), host_of(&one, "a"));
 }
@@ -157,7 +161,7 @@ fn a_journal_without_a_suffix_is_not_that_of_a_remote_nameservice() {
         ("dfs.namenode.rpc-address.dr.d", "far-d:8020"),
     ];
     let imported = imported(&remote, &[]);
-    assert_noted(&imported, "for dr: another cluster, left out");
+    assert_noted(&imported, "for dr; skipping it as a remote cluster");
     assert!(runs(&imported).topology.hosts.iter().all(|host| !host.name.starts_with("far")));
 }
 
@@ -197,7 +201,7 @@ fn servers_that_nobody_checks_are_told() {
     assert!(!rules(&[("haproxy.cfg", &one)]).contains(&"statements/unchecked-servers"));
     let lvs = "virtual_server 10.0.0.9 9083 {\n real_server 10.0.0.1 9083 {\n weight 1\n }\n}\n";
     let (imported, _) = import_stack::import_files(&[("keepalived.conf", lvs)]).expect("sound");
-    assert_noted(&imported, "never takes this server out");
+    assert_noted(&imported, "keepalived never removes it");
 }
 
 /// Two nameservices whose controllers are told of these servers.
@@ -224,12 +228,12 @@ fn a_list_that_shares_no_server_is_another_ensemble() {
     assert_eq!(servers(&with_lists(&lists, &[])), "b-zk1 z1, b-zk2 z2, b-zk3 z3, zk1 y1");
     let described = with_lists(&lists, &[("zoo.cfg", SERVERS)]);
     assert_eq!(servers(&described), "a-zk1 y1, zk1 z1, zk2 z2, zk3 z3");
-    assert_noted(&described, "zoo.cfg is taken to hold for it");
+    assert_noted(&described, "assuming it uses the settings in zoo.cfg");
     let unknown = with_lists(&[(of_a, "y1:2181"), (of_all, "${env.ZK}")], &[]);
     assert!(servers(&unknown).starts_with("b-zk1 unknown-b-zk1, "), "{}", unknown.toml);
     let shared = with_lists(&[(of_a, "z1:2181,z2:2181,z3:2181"), (of_all, "z3:2181")], &[]);
     assert_eq!(servers(&shared), "zk1 z1, zk2 z2, zk3 z3");
-    assert_noted(&shared, "ha.zookeeper.quorum is taken for the ensemble of ha.zookeeper.quorum.a");
+    assert_noted(&shared, "ha.zookeeper.quorum names the same ensemble as ha.zookeeper.quorum.a");
 }
 
 #[test]
@@ -311,7 +315,7 @@ fn odd_elements_are_read_as_hadoop_reads_them() {
         (with("<value>6000</value><final> true </final>") + &is(7000), Some(7000), None),
         (with("<value>6000</value><value/>"), Some(6000), None),
         (with("<vaule>6000</vaule>"), None, Some("has no <value>")),
-        (with("<value>6000</value><property name='a' value='b'/>"), None, Some("within it")),
+        (with("<value>6000</value><property name='a' value='b'/>"), None, Some("nested in it")),
         (is(6000).replace("property", "proprety"), None, Some("outside <property>")),
         (include("file:///etc/x.xml", &is(6000)), Some(8000), None),
         (include("no.xml", &(is(6000) + &include("nor.xml", ""))), Some(6000), Some("fallback")),
@@ -329,18 +333,18 @@ fn a_slip_does_not_pass_for_another_cluster() {
     let twice =
         |key: &str| pair_and(&[(&format!("{key}.ns.a"), "h:1"), (&format!("{key}.ns.b"), "H:1")]);
     for (site, why) in [
-        (pair_and(&[]).replace(SHARED, "dfs.namenode.shared.edit.dir"), "share no edits"),
-        (pair_and(&[]).replace(SHARED, &format!("{SHARED}.mycluster")), "share no edits"),
-        (pair_and(&[]).replace(SHARED, &format!("{SHARED}.ns.a")), "b has no such line"),
+        (pair_and(&[]).replace(SHARED, "dfs.namenode.shared.edit.dir"), "have no shared edits"),
+        (pair_and(&[]).replace(SHARED, &format!("{SHARED}.mycluster")), "have no shared edits"),
+        (pair_and(&[]).replace(SHARED, &format!("{SHARED}.ns.a")), "b lacks this setting"),
         (pair_and(&[("dfs.internal.nameservices", "old")]), "unknown nameservice \"old\""),
-        (twice("dfs.namenode.rpc-address"), "a has this address"),
-        (twice("dfs.namenode.servicerpc-address"), "a has this address"),
-        (pair_and(&[("ha.zookeeper.session-timeout.ms", "${x}")]), "its variable no value"),
+        (twice("dfs.namenode.rpc-address"), "a already uses this address"),
+        (twice("dfs.namenode.servicerpc-address"), "a already uses this address"),
+        (pair_and(&[("ha.zookeeper.session-timeout.ms", "${x}")]), "these files do not define"),
     ] {
         let refused = import_files(&[("hdfs-site.xml", &site)]);
         assert!(refused.as_ref().is_err_and(|said| said.contains(why)), "{why}: {refused:?}");
     }
-    assert_noted(&imported(&[], &[("hosts", "10.0.0.1 /r1\n")]), "its racks are left out");
+    assert_noted(&imported(&[], &[("hosts", "10.0.0.1 /r1\n")]), "ignoring these racks");
     let provider = ("dfs.client.failover.proxy.provider.ns", "a.IPFailoverProxyProvider");
-    assert_noted(&imported(&[provider], &[]), "not modelled; Configured");
+    assert_noted(&imported(&[provider], &[]), "not modelled; using Configured");
 }

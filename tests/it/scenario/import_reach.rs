@@ -59,7 +59,7 @@ fn a_driver_passes_a_standby_over_only_if_it_is_told_to() {
     for (option, is_served) in [("", false), ("?targetServerType=primary", true)] {
         let site = hive("m:9083", &format!("postgresql://pg1,pg2/hive{option}"));
         let (_, toml) = imported(&[("1.yml", &standby), MEMBERS[1], ("hive-site.xml", &site)]);
-        assert_eq!(toml.contains("be it a standby"), !is_served, "{toml}");
+        assert_eq!(toml.contains("even if it is a standby"), !is_served, "{toml}");
         let folder = Folder::new();
         let load = "--set=workload=[{ service = 'hms-ddl', clients = 1, pace = '2s' }]";
         let (text, _, status) = outcome(&["run", &folder.file("a.toml", &toml), load]);
@@ -128,16 +128,16 @@ fn nothing_is_mended_or_passed_over_without_a_word() {
     let dialogue = "listen pg\ntcp-check expect string 200\nserver a pg1:5432";
     for (files, said) in [
         (&[MEMBERS[0], MEMBERS[1], ("hive-site.xml", &local)][..], "databases\" = \"db1\""),
-        (&[("haproxy.cfg", spare)], "`backend dr` has other servers"),
-        (&[MEMBERS[0], ("haproxy.cfg", dialogue)], "is taken to find the primary"),
+        (&[("haproxy.cfg", spare)], "`backend dr`: its servers differ"),
+        (&[MEMBERS[0], ("haproxy.cfg", dialogue)], "health check finds the primary"),
         (&[MEMBERS[0], ("2.yml", &tagged)], "[override.db2]\n\"tags.nofailover\" = true"),
-        (&[MEMBERS[1], ("1.yml", &tagged)], "tags.nofailover: left out"),
+        (&[MEMBERS[1], ("1.yml", &tagged)], "ignoring tags.nofailover"),
         (&[MEMBERS[0], ("2.yml", &second("tags: { nosync: 'false' }"))], "nosync\" = true"),
         (&[MEMBERS[0], ("2.yml", &second("tags: { failover_priority: -1 }"))], "priority\" = 0"),
         (&[("1.yml", &names), ("2.yml", MEMBERS[0].1)], "1 (db2)"),
         (&[("1.yml", &names)], "1 (*)"),
         (&[MEMBERS[0], ("haproxy.cfg", "listen pg\nserver a pg1:5432")], "no `option httpchk`"),
-        (&[("orchestrator.conf.json", sample)], "promotes nobody"),
+        (&[("orchestrator.conf.json", sample)], "never promotes a replica"),
         (&[("my.cnf", "[mysqld]\nrpl_semi_sync_master_enabled=1")], "none acknowledges"),
         (&[("keepalived.conf", lvs)], "sorry_server = 10.0.0.3"),
     ] {

@@ -126,14 +126,15 @@ fn a_balancer_stands_where_clients_look_for_the_metastore() {
     let expected =
         ["database database", "metastore hms-a", "metastore hms-b", "metastore-proxy hms.example"];
     assert_eq!(placed(&scenario), expected);
-    let left_out = "haproxy.cfg:4: `backend web` leads to no Metastore, Impala daemon or database";
+    let left_out =
+        "haproxy.cfg:4: `backend web` is skipped: it has no Metastore, Impala or database";
     assert!(imported.notes.iter().any(|note| note.starts_with(left_out)), "{:?}", imported.notes);
 
     let past = site("hms-a:9083");
     let files = [("hive-site.xml", past.as_str()), ("haproxy.cfg", haproxy)];
     let (imported, scenario) = import_files(&files).unwrap();
     assert_eq!(placed(&scenario), expected[..2]);
-    assert!(imported.notes.iter().any(|note| note.contains("clients pass the balancer by")));
+    assert!(imported.notes.iter().any(|note| note.contains("skipping the load balancer")));
 }
 
 /// A hive-site.xml that names one address.
@@ -191,7 +192,7 @@ fn an_address_without_a_virtual_server_moves_between_the_metastores() {
     let files = [("hive-site.xml", several.as_str()), ("keepalived.conf", instance)];
     let (imported, scenario) = import_files(&files).expect("it can be read");
     assert_eq!(placed(&scenario), ["database database", "metastore a", "metastore b"]);
-    assert!(imported.notes.iter().any(|note| note.contains("no client calls")));
+    assert!(imported.notes.iter().any(|note| note.contains("no Metastore client uses")));
     let alone = "virtual_server 10.0.0.1 9083 {\n real_server 10.0.0.2 9083 {\n }\n}\n";
     let (_, scenario) = import_files(&[("keepalived.conf", alone)]).expect("it can be read");
     let expected = ["database database", "metastore 10.0.0.2", "metastore-lvs keepalived"];
@@ -223,7 +224,7 @@ fn a_jdbc_address_leads_to_databases_behind_a_balancer_and_says_how_long_they_ar
 
     let hive = site("socketTimeout=60s");
     let refused = import_files(&[("hive-site.xml", hive.as_str())]).unwrap_err();
-    assert!(refused.contains("socketTimeout is a number of milliseconds"), "{refused}");
+    assert!(refused.contains("socketTimeout: expected a number of milliseconds"), "{refused}");
 }
 
 #[test]
@@ -280,7 +281,7 @@ fn a_flag_in_which_two_daemons_differ_is_noted() {
         import_files(&files).unwrap().0.notes.into_iter().find(|note| note.contains("differs in"))
     };
     let note = "catalogd.flags:1: statestore_subscriber_timeout_seconds differs in \
-                impala.flags: the last file counts for all";
+                impala.flags; using the last file's value for all servers";
     assert_eq!([differs(30), differs(90)], [None, Some(note.to_string())]);
 }
 
@@ -289,7 +290,7 @@ fn a_file_that_names_others_is_refused() {
     let refused = import_files(&[("my.cnf", "[mysqld]\n!includedir /etc/my.cnf.d/\n")]);
     let refused = refused.unwrap_err();
     assert!(refused.starts_with("my.cnf:2:1: "), "{refused}");
-    assert!(refused.contains("each with --my-cnf"), "{refused}");
+    assert!(refused.contains("each included file with --my-cnf"), "{refused}");
 }
 
 /// Hosts are compared with each other: a megabyte of them would take seconds.
@@ -333,7 +334,7 @@ fn members_of_patroni_are_the_databases() {
     assert_eq!(config.get(SYNCHRONOUS_COMMIT), "remote_apply");
     assert_eq!(config.get(patroni::TTL).as_nanos(), 25_000_000_000);
     assert!(config.get(patroni::SYNCHRONOUS_MODE));
-    assert!(imported.notes.iter().any(|note| note.contains("taken for ZooKeeper")));
+    assert!(imported.notes.iter().any(|note| note.contains("modelled as ZooKeeper")));
     assert!(imported.unused.iter().any(|key| key == "1.yml:11: max_connections = 200"));
 }
 

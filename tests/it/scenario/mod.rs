@@ -4,6 +4,7 @@
 //! Never here: running anything.
 //! Modelled on: rustc's UI tests.
 
+mod aliases;
 mod complaints;
 mod docs;
 mod hostile;

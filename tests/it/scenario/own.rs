@@ -41,9 +41,9 @@ fn a_key_of_the_only_nameservice_holds_for_the_designs() {
 #[test]
 fn a_key_that_another_section_overrules_is_told() {
     let in_core = format!("config.core.{FENCING}='sshfence'");
-    assert!(laid(&in_core, "").unwrap_err().contains("[config.hdfs] has it too"));
+    assert!(laid(&in_core, "").unwrap_err().contains("[config.hdfs] overrides this key"));
     let (_, unused) = laid("config=@mine.toml", &in_core).unwrap();
-    assert_eq!(unused, [format!("mine.toml:1: {FENCING}, which [config.hdfs] overrules")]);
+    assert_eq!(unused, [format!("mine.toml:1: {FENCING}, overridden by [config.hdfs]")]);
 }
 
 #[test]
