@@ -19,26 +19,26 @@ use crate::runner::{Watch, Watched};
 use crate::scenario::Vocabulary;
 use crate::systems::Registry;
 
-/// Simulate one scenario once and judge it
+/// Simulate one scenario once and print its timeline, RTO, RPO and verdict
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct RunArgs {
     #[command(flatten)]
     pub(super) which: WhichRun,
 
-    /// Count remote calls by kind and pair of processes
-    #[arg(long, help_heading = "Output")]
+    /// Count messages by type, sender and receiver
+    #[arg(long = "message-counts", alias = "census", help_heading = "Output")]
     census: bool,
 
-    /// Show every line of the timeline, not the story alone
+    /// Show the full timeline, all measurements for each service and every violation
     #[arg(long, help_heading = "Output")]
     details: bool,
 
-    /// Write a page to look at: lanes, roles, faults, requests, messages, phases
+    /// Write an interactive HTML timeline of roles, faults, requests and messages to FILE
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     html: Option<PathBuf>,
 
-    /// Write run.json and history.jsonl there
+    /// Write run.json and history.jsonl to DIR
     #[arg(long, value_name = "DIR", help_heading = "Output")]
     out: Option<PathBuf>,
 

@@ -69,21 +69,23 @@ impl Unstruck {
     /// As printed.
     pub const fn phrase(self) -> &'static str {
         match self {
-            Unstruck::NoTrigger => "its trigger never came",
-            Unstruck::NoTarget => "nobody answered to its target in time",
-            Unstruck::NoMessage => "the message that it lay in wait for never passed",
-            Unstruck::NoCopy => "the copy that it restores had not been taken yet",
-            Unstruck::NoSource => "`from` names nobody else whose files its target can start from",
-            Unstruck::TooFew => "too few answered to its target to be parted like that",
-            Unstruck::NoOther => "no other host is on the far side of it",
-            Unstruck::NoFiles => "its target keeps no such files",
-            Unstruck::NoKey => "its target does not read that key",
-            Unstruck::NoUsers => "no client of a workload stands on its target",
-            Unstruck::Refused => {
-                "its command does not take these arguments; see `hadr list commands`"
+            Unstruck::NoTrigger => "its trigger never fired",
+            Unstruck::NoTarget => {
+                "no process or host matched `target` before `target_timeout` expired"
             }
-            Unstruck::NoServant => "nobody was there who could carry its command out",
-            Unstruck::NoEffect => "its target was already in that state",
+            Unstruck::NoMessage => "the message to intercept was never sent",
+            Unstruck::NoCopy => "the backup to restore had not been taken yet",
+            Unstruck::NoSource => {
+                "`from` matches no other process with files that the target can use"
+            }
+            Unstruck::TooFew => "`target` matched too few hosts for this partition shape",
+            Unstruck::NoOther => "there is no host on the other side of the network fault",
+            Unstruck::NoFiles => "the target has no files of that kind",
+            Unstruck::NoKey => "the target does not read that configuration key",
+            Unstruck::NoUsers => "no workload client runs on the target",
+            Unstruck::Refused => "the command rejected its arguments; see `hadr list commands`",
+            Unstruck::NoServant => "no process was available to run the command",
+            Unstruck::NoEffect => "the target was already in that state",
         }
     }
 }

@@ -11,6 +11,8 @@ use crate::engine::intercept::{ANY_MESSAGE, Mishap};
 
 impl Group {
     /// As printed: `active-namenode`, `host h1`.
+    ///
+    /// Default fault names contain this text and seed random streams, so it must not change.
     pub fn phrase(&self) -> String {
         match self {
             Group::Selector(name) | Group::Role(name) | Group::Process(name) => name.clone(),
@@ -29,53 +31,51 @@ impl Group {
 }
 
 impl Kind {
-    /// What happens when it strikes, in a line: `loses power, for 30 s`.
+    /// What happens when it strikes, in a line: `lost power for 30 s`.
     pub fn phrase(&self, until: &End) -> String {
         let what = match self {
-            Kind::Kill => "is killed",
-            Kind::Stop => "is stopped (SIGSTOP)",
-            Kind::Freeze => "is frozen",
-            Kind::PowerLoss => "loses power",
-            Kind::Silence => "falls silent",
-            Kind::NewAddress => "comes up again under an address that nobody knows",
-            Kind::Cut(_) => "is cut off",
-            Kind::Flap { .. } => "is cut off again and again",
-            Kind::Swizzle { .. } => "are cut off one after the other",
-            Kind::Partition(Shape::One) => "lose one of them",
-            Kind::Partition(Shape::Halves) => "fall apart into halves",
-            Kind::Partition(Shape::Bridge) => "fall apart into halves with a bridge",
-            Kind::Partition(Shape::Ring) => "see only their neighbours in a ring",
+            Kind::Kill => "killed",
+            Kind::Stop => "paused (SIGSTOP)",
+            Kind::Freeze => "frozen",
+            Kind::PowerLoss => "lost power",
+            Kind::Silence => "isolated (all packets dropped)",
+            Kind::NewAddress => "restarted with a new IP address unknown to its peers",
+            Kind::Cut(_) => "cut off by a network partition",
+            Kind::Flap { .. } => "network link flapping",
+            Kind::Swizzle { .. } => "disconnected one after another",
+            Kind::Partition(Shape::One) => "partitioned (one host separated from the rest)",
+            Kind::Partition(Shape::Halves) => "partitioned into halves",
+            Kind::Partition(Shape::Bridge) => "partitioned into halves joined by one bridge host",
+            Kind::Partition(Shape::Ring) => "partitioned into a ring (only neighbours reachable)",
             Kind::Impair { by, .. } => &ailment(by),
             Kind::Intercept { message, part, more, mishap, .. } => {
                 &accident((message, *part), *more, *mishap)
             }
-            Kind::Slow { device: Device::Cpu, times } => &format!("works {times} times slower"),
-            Kind::Slow { device: Device::Disk, times } => {
-                &format!("has a disk {times} times slower")
-            }
-            Kind::Surge { times } => &format!("has users who call {times} times as often"),
-            Kind::DiskStall => "has a stalled disk",
-            Kind::DiskFull => "has a full disk",
-            Kind::DiskLie => "has a disk that lies about syncs",
-            Kind::DiskWipe { files: None } => "is killed and its disk wiped",
-            Kind::DiskWipe { files: Some(files) } => &format!("is killed and loses its {files}s"),
-            Kind::DiskCorrupt { .. } => "is killed and the end of its log corrupted",
-            Kind::Restart { .. } => "is restarted, a process at a time",
-            Kind::ClockJump { .. } => "has its clock set",
-            Kind::ClockDrift { ppm } => &format!("has clocks that drift by {ppm} ppm"),
+            Kind::Slow { device: Device::Cpu, times } => &format!("CPU {times} times slower"),
+            Kind::Slow { device: Device::Disk, times } => &format!("disk {times} times slower"),
+            Kind::Surge { times } => &format!("request rate {times} times higher"),
+            Kind::DiskStall => "disk stalled",
+            Kind::DiskFull => "disk full",
+            Kind::DiskLie => "disk acknowledges fsync without persisting",
+            Kind::DiskWipe { files: None } => "killed and disk wiped",
+            Kind::DiskWipe { files: Some(files) } => &format!("killed and {files} files deleted"),
+            Kind::DiskCorrupt { .. } => "killed and log tail corrupted",
+            Kind::Restart { .. } => "rolling restart started",
+            Kind::ClockJump { .. } => "clock jumped",
+            Kind::ClockDrift { ppm } => &format!("clock drifting by {ppm} ppm"),
             Kind::Admin { command, arguments } => {
                 let words: Vec<&str> =
                     [command].into_iter().chain(arguments).map(|word| &**word).collect();
-                return format!("an operator runs {}", words.join(" "));
+                return format!("operator ran {}", words.join(" "));
             }
-            Kind::Supervise => "is looked after",
-            Kind::Typo { key, value } => &format!("is restarted with {key} = {value}"),
-            Kind::Restore(Backup::Of(_)) => "is restored from a copy",
-            Kind::Restore(Backup::Taken(at)) => &format!("is restored as it was at {at} s"),
+            Kind::Supervise => "automatic restart enabled",
+            Kind::Typo { key, value } => &format!("restarted with {key} = {value}"),
+            Kind::Restore(Backup::Of(_)) => "restored from a copy",
+            Kind::Restore(Backup::Taken(at)) => &format!("restored from a backup taken at {at} s"),
         };
         match until {
-            End::After(span) => format!("{what}, for {span} s"),
-            End::Tolerated => format!("{what}, for good"),
+            End::After(span) => format!("{what} for {span} s"),
+            End::Tolerated => format!("{what} permanently"),
             End::On(_) | End::Never | End::Act => what.to_string(),
         }
     }
@@ -83,38 +83,38 @@ impl Kind {
     /// What happens when it is over.
     pub const fn healed_phrase(&self) -> &'static str {
         match self {
-            Kind::Kill | Kind::DiskWipe { .. } | Kind::DiskCorrupt { .. } => "is started again",
-            Kind::Typo { .. } => "is restarted as it was set up",
-            Kind::Supervise => "is left to itself",
-            Kind::Stop => "goes on (SIGCONT)",
-            Kind::Freeze => "thaws",
-            Kind::PowerLoss => "has power again",
-            Kind::NewAddress => "is known by its new address",
+            Kind::Kill | Kind::DiskWipe { .. } | Kind::DiskCorrupt { .. } => "restarted",
+            Kind::Typo { .. } => "restarted with the original configuration",
+            Kind::Supervise => "automatic restart disabled",
+            Kind::Stop => "resumed (SIGCONT)",
+            Kind::Freeze => "unfrozen",
+            Kind::PowerLoss => "power restored",
+            Kind::NewAddress => "new IP address known to its peers",
             Kind::Silence
             | Kind::Cut(_)
             | Kind::Flap { .. }
             | Kind::Swizzle { .. }
-            | Kind::Partition(_) => "is connected again",
-            Kind::Impair { .. } => "has a good network again",
-            Kind::Slow { .. } => "is as fast as before",
-            Kind::Surge { .. } => "has users who call as before",
-            Kind::DiskStall | Kind::DiskFull | Kind::DiskLie => "has a good disk again",
-            Kind::ClockDrift { .. } => "has clocks that keep time again",
+            | Kind::Partition(_) => "network connectivity restored",
+            Kind::Impair { .. } => "network back to normal",
+            Kind::Slow { .. } => "speed back to normal",
+            Kind::Surge { .. } => "request rate back to normal",
+            Kind::DiskStall | Kind::DiskFull | Kind::DiskLie => "disk back to normal",
+            Kind::ClockDrift { .. } => "clock drift ended",
             Kind::Intercept { .. }
             | Kind::Restart { .. }
             | Kind::ClockJump { .. }
             | Kind::Admin { .. }
-            | Kind::Restore(_) => "is done",
+            | Kind::Restore(_) => "fault ended",
         }
     }
 }
 
 fn ailment(by: &Impairment) -> String {
     match by {
-        Impairment::Loss { ppm } => format!("loses {ppm} of a million packets"),
-        Impairment::Duplication { ppm } => format!("sends {ppm} of a million packets twice"),
-        Impairment::Delay { by, .. } => format!("has packets that take {by} s longer"),
-        Impairment::Narrow { bytes_s } => format!("has a network of {bytes_s} bytes a second"),
+        Impairment::Loss { ppm } => format!("packet loss of {ppm} ppm"),
+        Impairment::Duplication { ppm } => format!("packet duplication of {ppm} ppm"),
+        Impairment::Delay { by, .. } => format!("packets delayed by {by} s"),
+        Impairment::Narrow { bytes_s } => format!("bandwidth limited to {bytes_s} bytes/s"),
     }
 }
 
@@ -126,11 +126,11 @@ fn accident((message, part): (&str, Part), more: u32, mishap: Mishap) -> String 
     };
     let behind = match more {
         0 => String::new(),
-        1 => ", and the next one behind it".to_string(),
-        _ => format!(", and the next {more} behind it"),
+        1 => ", as was the next message".to_string(),
+        _ => format!(", as were the next {more} messages"),
     };
     match mishap {
-        Mishap::Late(by) => format!("{what} comes {by} s late{behind}"),
-        Mishap::Reset => format!("{what} is lost with its connection{behind}"),
+        Mishap::Late(by) => format!("{what} was delayed by {by} s{behind}"),
+        Mishap::Reset => format!("{what} was dropped by a connection reset{behind}"),
     }
 }

@@ -74,7 +74,7 @@ checkers! {
 fn finish(checker: &mut impl Checker, end: SimTime, findings: &mut Findings) {
     checker.finish(end, findings);
     if let Some(Property { name, .. }) = checker.awaits(end) {
-        let what = format!("{name}: the run ended before its grace was over");
+        let what = format!("{name}: the run ended within the grace period; increase run.horizon");
         findings.gaps.push(Gap::Unseen { what });
     }
 }

@@ -11,8 +11,8 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "state/copies-counted",
-    meaning: "who is told again all that a process has finds no good copy that it had not counted",
-    source: "HDFS-2742, HDFS-17453: good copies that a new active held to be corrupt",
+    meaning: "a full block report reveals no valid replica that the NameNode had not counted",
+    source: "HDFS-2742, HDFS-17453: a new active NameNode marked valid replicas as corrupt",
 };
 
 /// Nothing has to be remembered.
@@ -26,9 +26,10 @@ impl Checker for CopiesCounted {
         let Fact::Recounted { holder, copies, counted, .. } = *fact else { return };
         if counted < copies {
             let (who, holder) = (findings.process(entry.by), findings.process(holder));
-            let claim = format!("{who} had not counted {} of {copies} good copies of {holder}", {
+            let claim = format!(
+                "{who} had not counted {} of the {copies} valid replicas on {holder}",
                 copies - counted
-            });
+            );
             let events = vec![entry.event];
             findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
         }

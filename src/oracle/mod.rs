@@ -11,6 +11,7 @@ mod formats;
 mod legal;
 pub mod log;
 mod members;
+mod notation;
 mod overdue;
 pub mod process;
 #[cfg(test)]
@@ -28,10 +29,11 @@ use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::{Fact, ResourceName, ServiceName};
+use crate::history::{Fact, Position, ResourceName, ServiceName, Term};
 
 use checkers::Checkers;
 use formats::Formats;
+pub(crate) use notation::Notation;
 use overdue::{GRACE, Overdue};
 pub use verdict::{Gap, Verdict, Violation};
 
@@ -121,6 +123,8 @@ const TOLD_MAX: usize = 8;
 #[derive(Clone, Debug, Default)]
 pub struct Findings {
     names: Names,
+    /// By `ResourceName`.
+    notations: Arc<[Notation]>,
     told: OrdMap<&'static str, usize>,
     violations: Vec<Violation>,
     gaps: Vec<Gap>,
@@ -155,6 +159,18 @@ impl Findings {
 
     fn resource(&self, name: ResourceName) -> &str {
         self.names.resource(name)
+    }
+
+    fn notation(&self, resource: ResourceName) -> Notation {
+        self.notations.get(resource.0 as usize).copied().unwrap_or_default()
+    }
+
+    fn position(&self, resource: ResourceName, position: Position) -> String {
+        self.notation(resource).position(position)
+    }
+
+    fn term(&self, resource: ResourceName, term: Term) -> String {
+        self.notation(resource).term(term)
     }
 
     fn gave_up(&mut self, property: &'static str) {
@@ -206,6 +222,12 @@ impl Oracle {
         Oracle { checkers: Box::default(), formats: Formats::default(), findings }
     }
 
+    /// Sets how messages print the positions and terms of each resource, by `ResourceName`.
+    pub(crate) fn with_notations(mut self, notations: Arc<[Notation]>) -> Oracle {
+        self.findings.notations = notations;
+        self
+    }
+
     /// One more entry of the history, in order of time, and what it says.
     #[inline(always)]
     pub fn observe(&mut self, entry: &Stamped, fact: &Fact) {
@@ -222,7 +244,7 @@ impl Oracle {
     /// A model says that one of its invariants does not hold; `name` is `model/<name>`.
     pub fn broken(&mut self, name: &'static str, entry: (SimTime, EventId, ProcessId)) {
         let (at, event, by) = entry;
-        let claim = format!("{} broke its invariant", self.findings.names.process(by));
+        let claim = format!("this model invariant failed in {}", self.findings.names.process(by));
         self.findings.violated(at, name, Evidence { claim, events: vec![event] });
     }
 

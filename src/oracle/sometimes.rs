@@ -13,12 +13,12 @@ pub const HEALED: &str = "sometimes/healed";
 
 /// What any system with a log and roles can come to: names, and what happens.
 pub const GOALS: [(&str, &str); 6] = [
-    ("sometimes/role-lost", "an active or leading role is given up, or ends"),
-    ("sometimes/log-truncated", "a copy drops entries that it had on its disk"),
-    ("sometimes/outcome-unknown", "a client never hears how its operation ended"),
-    ("sometimes/copy-promoted", "a shipped copy becomes the one that serves"),
-    ("sometimes/daemon-gave-up", "a daemon ends itself"),
-    (HEALED, "all faults of a run heal, and recovery is demanded"),
+    ("sometimes/role-lost", "an active node or leader loses its role"),
+    ("sometimes/log-truncated", "a replica truncates log entries that it had persisted"),
+    ("sometimes/outcome-unknown", "a client operation ends with an unknown outcome"),
+    ("sometimes/copy-promoted", "a backup or asynchronous replica is promoted"),
+    ("sometimes/daemon-gave-up", "a daemon exits on its own"),
+    (HEALED, "all faults heal, so the recovery properties are checked"),
 ];
 
 /// The goal that a fact reaches.

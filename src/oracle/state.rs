@@ -14,7 +14,7 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "state/converges",
-    meaning: "replicas that have applied as much hold the same, in memory and on their volumes",
+    meaning: "replicas at the same log position have the same state, in memory and on disk",
     source: "state machine replication; ZooKeeper's tree digest",
 };
 
@@ -33,14 +33,13 @@ struct Seen {
 impl Seen {
     /// How this contradicts what was seen earlier; a server may contradict itself.
     fn claim(&self, earlier: &Seen, findings: &Findings) -> String {
-        let than = match (earlier.by == self.by, earlier.at == self.at, earlier.stored) {
-            (false, ..) => findings.process(earlier.by).to_string(),
-            (true, true, false) if self.stored => "it holds in memory".to_string(),
-            (true, _, false) => format!("it held at that position at {} s", earlier.at),
-            (true, _, true) => format!("it had stored for that position at {} s", earlier.at),
+        let medium = |seen: &Seen| if seen.stored { "on-disk" } else { "in-memory" };
+        let other = match (earlier.by == self.by, earlier.at == self.at) {
+            (false, _) => format!("{}'s {} state", findings.process(earlier.by), medium(earlier)),
+            (true, true) => format!("its {} state", medium(earlier)),
+            (true, false) => format!("its {} state at {} s", medium(earlier), earlier.at),
         };
-        let what = if self.stored { "has stored" } else { "holds" };
-        format!("{} {what} another state than {than}", findings.process(self.by))
+        format!("{}'s {} state differs from {other}", findings.process(self.by), medium(self))
     }
 }
 
@@ -63,7 +62,13 @@ impl Checker for Converges {
         let new = Seen { content, stored, by: entry.by, at: entry.at, event: entry.event };
         let there = *states.entry(position).or_insert(new);
         if there.content != content {
-            let claim = format!("at {} {}", position.0, new.claim(&there, findings));
+            let claim = format!(
+                "at {}, {} (hashes {:#x} and {:#x})",
+                findings.position(resource, position),
+                new.claim(&there, findings),
+                content.0,
+                there.content.0
+            );
             findings.against(&PROPERTY, entry, there.event, claim);
         }
         if POSITIONS_MAX < states.len() {
@@ -105,18 +110,21 @@ mod tests {
         };
         let claim = |new: Seen, earlier| new.claim(&earlier, &findings);
         let (holds, has_stored) = (seen(1, 9, false), seen(1, 9, true));
-        assert_eq!(claim(holds, seen(0, 2, false)), "zk3 holds another state than zk1");
+        assert_eq!(
+            claim(holds, seen(0, 2, false)),
+            "zk3's in-memory state differs from zk1's in-memory state"
+        );
         assert_eq!(
             claim(holds, seen(1, 2, false)),
-            "zk3 holds another state than it held at that position at 2 s"
+            "zk3's in-memory state differs from its in-memory state at 2 s"
         );
         assert_eq!(
             claim(holds, seen(1, 2, true)),
-            "zk3 holds another state than it had stored for that position at 2 s"
+            "zk3's in-memory state differs from its on-disk state at 2 s"
         );
         assert_eq!(
             claim(has_stored, holds),
-            "zk3 has stored another state than it holds in memory"
+            "zk3's on-disk state differs from its in-memory state"
         );
     }
 }

@@ -143,11 +143,13 @@ impl fmt::Display for Gap {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Gap::FaultNeverStruck { index, why } => {
-                write!(f, "fault {} never struck: {why}", index + 1)
+                write!(f, "fault {} was not injected: {why}", index + 1)
             }
-            Gap::CheckerGaveUp { property } => write!(f, "{property}: the checker gave up"),
+            Gap::CheckerGaveUp { property } => {
+                write!(f, "{property}: not fully checked (the checker reached its limit)")
+            }
             Gap::AuditIncomplete { service, unaudited } => {
-                write!(f, "{service}: {unaudited} acknowledged writes were not read back")
+                write!(f, "{service}: {unaudited} acknowledged writes could not be read back")
             }
             Gap::Unseen { what } => f.write_str(what),
         }

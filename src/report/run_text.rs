@@ -1,13 +1,16 @@
-//! Run, as text: what a tired operator reads.
+//! The text output of `hadr run`.
 //!
-//! Here: timeline, measures, where the seconds went, verdict; the line that repeats it comes last.
-//! Never here: terminal detection.
-//! Modelled on: hyperfine's summary, ripgrep's restraint.
+//! The timeline and diagnostics come first. The result table and the verdict come last, so that
+//! they are on screen when the command ends.
+
+mod results;
+mod summary;
 
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
+use super::compare_table::duration_text;
 use super::decimal::{rounded, thousandths};
+use super::labels::display_label;
 use super::paint::{Ink, Paint, bar};
 use super::run_json::hex;
 use crate::engine::time::{SimDuration, SimTime};
@@ -16,12 +19,15 @@ use crate::runner::record::{
     Weight,
 };
 
+/// Long messages wrap at this column.
+const WIDTH: usize = 100;
+
 /// What is shown.
 #[derive(Clone, Copy, Debug)]
 pub struct Shown {
     /// Colours, or none.
     pub paint: Paint,
-    /// Whether the timeline tells everything or the story only.
+    /// Whether to show the full timeline, all measurements and every violation.
     pub details: bool,
 }
 
@@ -36,19 +42,26 @@ pub fn run(record: &Record, shown: Shown) -> String {
         format!(" · lineage {}", record.lineage.join("/"))
     };
     let (ended, seed, events) =
-        (rounded(record.ended_at.since_start()), record.seed, record.events);
-    line(
-        &mut page,
-        &format!("{title} · seed {seed}{branch} · {ended} s simulated, {events} events"),
-    );
+        (duration_text(record.ended_at.since_start()), record.seed, record.events);
+    line(&mut page, &format!("{title} · seed {seed}{branch} · {ended} simulated, {events} events"));
 
-    timeline(&mut page, &record.timeline, shown);
-    for service in &record.services {
-        page.push('\n');
-        measures(&mut page, service, paint);
+    timeline(&mut page, record, shown);
+    if shown.details {
+        for service in &record.services {
+            page.push('\n');
+            measures(&mut page, service, paint);
+        }
+    } else {
+        slowest_recovery(&mut page, &record.services, paint);
     }
-    split_brain(&mut page, &record.split_brain, paint);
     census(&mut page, &record.census, paint);
+    led_to(&mut page, record, shown);
+
+    let digests = format!("digest {}, history {}", hex(record.digest), hex(record.history_digest));
+    line(&mut page, &format!("\n{}", paint.with(Ink::Faint, &digests)));
+    line(&mut page, &format!("reproduce: {}\n", record.reproduce));
+    results::write(&mut page, &record.services, paint);
+    split_brain(&mut page, &record.split_brain, shown);
     verdict(&mut page, record, shown);
     page
 }
@@ -58,125 +71,112 @@ fn line(page: &mut String, text: &str) {
     page.push('\n');
 }
 
-fn timeline(page: &mut String, lines: &[TimelineLine], shown: Shown) {
-    let told = |line: &&TimelineLine| shown.details || Weight::Detail < line.weight;
-    let lines: Vec<_> = lines.iter().filter(told).collect();
-    if !lines.is_empty() {
-        page.push('\n');
-        tell(page, &lines, shown, fault(&lines));
+/// Splits text at spaces into lines of at most `width` columns. Longer words stay whole.
+fn wrap(text: &str, width: usize) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split(' ') {
+        match lines.last_mut() {
+            Some(last) if last.chars().count() + word.chars().count() < width => {
+                last.extend([" ", word])
+            }
+            _ => lines.push(word.to_owned()),
+        }
     }
+    lines
 }
 
-fn fault(lines: &[&TimelineLine]) -> Option<SimTime> {
+/// Returns `text` after `prefix`, wrapped with a hanging indent.
+fn hanging(prefix: &str, text: &str) -> String {
+    let indent = prefix.chars().count();
+    let lines = wrap(text, WIDTH.saturating_sub(indent).max(WIDTH / 3));
+    format!("{prefix}{}", lines.join(&format!("\n{:indent$}", "")))
+}
+
+fn timeline(page: &mut String, record: &Record, shown: Shown) {
+    let lines = if shown.details { &record.timeline } else { &summary::summarize(record) };
+    if lines.is_empty() {
+        return;
+    }
+    page.push('\n');
+    if lines.len() < record.timeline.len() {
+        let (title, all) = (shown.paint.with(Ink::Strong, "timeline"), record.timeline.len());
+        line(page, &format!("{title} (summary; `hadr run --details` shows all {all} lines)"));
+    }
+    tell(page, lines, shown, record.struck());
+}
+
+fn fault(lines: &[TimelineLine]) -> Option<SimTime> {
     lines.iter().find(|line| line.weight == Weight::Fault).map(|line| line.at)
 }
 
 /// So many lines are told of how the first violation came about unless everything is asked for:
 /// the last.
-const LED_TOLD: usize = 40;
+const LED_TOLD: usize = 20;
 
-fn led_to(page: &mut String, lines: &[TimelineLine], shown: Shown) {
-    if lines.is_empty() {
+fn led_to(page: &mut String, record: &Record, shown: Shown) {
+    let lines = &record.led_to;
+    let skipped = if shown.details { 0 } else { lines.len().saturating_sub(LED_TOLD) };
+    let repeats_timeline = || lines[skipped..].iter().all(|line| record.timeline.contains(line));
+    if lines.is_empty() || !shown.details && repeats_timeline() {
         return;
     }
-    let lines: Vec<_> = lines.iter().collect();
-    let skipped = if shown.details { 0 } else { lines.len().saturating_sub(LED_TOLD) };
-    line(page, "\nwhat led to the first, without what happens every day");
+    line(page, "\nevents leading to the first violation (routine traffic omitted)");
     if skipped != 0 {
         line(
             page,
-            &shown.paint.with(Ink::Faint, &format!("… {skipped} lines before (run --details)")),
+            &shown.paint.with(Ink::Faint, &format!("… {skipped} earlier lines (run --details)")),
         );
     }
-    tell(page, &lines[skipped..], shown, fault(&lines));
-    page.push('\n');
+    tell(page, &lines[skipped..], shown, fault(lines));
 }
 
-fn tell(page: &mut String, lines: &[&TimelineLine], shown: Shown, fault: Option<SimTime>) {
-    let columns = |text: &str| text.chars().count();
-    let who = lines.iter().map(|line| columns(&few(&line.who))).max().unwrap_or(0);
-    let at = lines.iter().map(|line| columns(&thousandths(line.at))).max().unwrap_or(0);
-    let since_fault = |when: SimTime| {
-        let since = fault.filter(|fault| *fault < when).map(|fault| when.since(fault));
-        since.map_or(String::new(), |span| format!("+{}", thousandths(SimTime::START + span)))
+fn tell(page: &mut String, lines: &[TimelineLine], shown: Shown, fault: Option<SimTime>) {
+    let cells = |entry: &TimelineLine| {
+        let since = match fault.filter(|fault| *fault < entry.at).map(|fault| entry.at.since(fault))
+        {
+            None => String::new(),
+            Some(span) if shown.details || span < SimDuration::from_secs(60) => {
+                format!("+{} s", thousandths(SimTime::START + span))
+            }
+            Some(span) => format!("+{}", duration_text(span)),
+        };
+        [thousandths(entry.at), since, few(&entry.who)]
     };
-    let since = lines.iter().map(|line| columns(&since_fault(line.at))).max().unwrap_or(0);
-    let told = |page: &mut String, one: &TimelineLine| {
-        let TimelineLine { at: when, who: name, what, weight, .. } = one;
-        let (sign, ink) = match weight {
+    let rows: Vec<_> = lines.iter().map(cells).collect();
+    let [at, since, who] = [0, 1, 2]
+        .map(|column| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0));
+    for (entry, [time, offset, name]) in lines.iter().zip(&rows) {
+        let (sign, ink) = match entry.weight {
             Weight::Detail => (" ", Some(Ink::Faint)),
             Weight::Step => (" ", None),
             Weight::Fault => ("×", Some(Ink::Bad)),
             Weight::Alarm => ("!", Some(Ink::Strong)),
         };
-        let text = format!("{sign} {:who$}  {what}", few(name));
-        let text = ink.map_or(text.clone(), |ink| shown.paint.with(ink, &text));
-        let (when, since_fault) = (thousandths(*when), since_fault(*when));
-        line(page, &format!("{when:>at$}s {since_fault:>since$} {text}"));
-    };
-    let mut rest = lines;
-    let stale = stale(lines);
-    let in_short = |page: &mut String, what: &str, all: &[&TimelineLine]| {
-        let until = all.last().map_or(String::new(), |last| thousandths(last.at));
-        let text = format!("… {what}, until {until} s (run --details)");
-        line(page, &format!("{:>1$} {2}", "", at + since + 2, shown.paint.with(Ink::Faint, &text)));
-    };
-    while let Some(first) = rest.first() {
-        let ahead = stale[lines.len() - rest.len()..].iter();
-        let alike = ahead.take_while(|is_stale| **is_stale && !shown.details).count();
-        if STALE_MIN <= alike {
-            in_short(page, &format!("{alike} more lines as above"), &rest[..alike]);
-            rest = &rest[alike..];
-            continue;
-        }
-        let Some((block, times)) = refrain(rest).filter(|_| !shown.details) else {
-            told(page, first);
-            rest = &rest[1..];
-            continue;
-        };
-        let (sung, after) = rest.split_at(block * times);
-        sung[..block].iter().for_each(|one| told(page, one));
-        let what = if block == 1 { "this".to_owned() } else { format!("these {block} lines") };
-        in_short(page, &format!("{what} {times} times"), sung);
-        rest = after;
+        let prefix = format!("{time:>at$} s {offset:>since$} {sign} {name:who$}  ");
+        // The full timeline keeps each event on one line, so that it can be searched with grep.
+        let text = if shown.details { prefix + &entry.what } else { hanging(&prefix, &entry.what) };
+        line(page, &ink.map_or(text.clone(), |ink| shown.paint.with(ink, &text)));
     }
 }
 
-/// Loops that overtake each other have no refrain: so many stale lines in a row are only counted.
-const STALE_MIN: usize = 12;
-
-/// Of each line, whether it is no fault and stood there twice before.
-fn stale(lines: &[&TimelineLine]) -> Vec<bool> {
-    let mut times = BTreeMap::new();
-    let stale = lines.iter().map(|line| {
-        let times = times.entry((&line.who, &line.what)).or_insert(0_usize);
-        *times += 1;
-        2 < *times && line.weight != Weight::Fault
-    });
-    stale.collect()
-}
-
-/// A fault may strike a crowd, of which the column names two.
+/// Shortens a long list of names to the first ones and a count.
 fn few(names: &str) -> String {
+    const MAX_COLUMNS: usize = 18;
     let names: Vec<_> = names.split(' ').collect();
-    match names.len() {
-        0..=3 => names.join(" "),
-        count => format!("{} {} +{}", names[0], names[1], count - 2),
-    }
+    let shortened = |kept: usize| match names.len() - kept {
+        0 => names.join(" "),
+        rest => format!("{} +{rest}", names[..kept].join(" ")),
+    };
+    let mut candidates = (2..=names.len().min(3)).rev().map(shortened);
+    candidates.find(|text| text.chars().count() <= MAX_COLUMNS).unwrap_or_else(|| shortened(1))
 }
 
-/// A block of so many lines at most, if it comes so often at least, is told once.
-const REFRAIN: (usize, usize) = (6, 3);
-
-/// How many lines the story begins with that come again at once, and how often they come.
-fn refrain(lines: &[&TimelineLine]) -> Option<(usize, usize)> {
-    (1..=REFRAIN.0).find_map(|block| {
-        let pairs = lines.iter().zip(lines.get(block..)?);
-        let same =
-            pairs.take_while(|(one, other)| (&one.who, &one.what) == (&other.who, &other.what));
-        let times = 1 + same.count() / block;
-        (REFRAIN.1 <= times).then_some((block, times))
-    })
+/// Writes the phases of the longest outage that ended.
+fn slowest_recovery(page: &mut String, services: &[ServiceRecord], paint: Paint) {
+    let recovered = services.iter().filter(|service| !service.phases.is_empty());
+    let Some(service) = recovered.max_by_key(|service| service.measure.rto.span()) else { return };
+    line(page, &format!("\n{} ({})", paint.with(Ink::Strong, "RTO by phase"), service.name));
+    phases(page, service, Shown { paint, details: false });
 }
 
 fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
@@ -185,133 +185,138 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     let resolution = measure.resolution.map(|span| format!(", one every {} s", rounded(span)));
     let (name, asked) = (paint.with(Ink::Strong, &service.name), resolution.unwrap_or_default());
     let noticeable = rounded(measure.noticeable);
-    line(page, &format!("{name}  {total} requests{asked}; noticeable after {noticeable} s"));
+    line(page, &format!("{name}  {total} requests{asked}; outage threshold {noticeable} s"));
     let mut row = |label: &str, text: &str| line(page, &format!("  {label:<13}{text}"));
 
     match (measure.worst, measure.rto) {
-        (None, _) => row("RTO", &paint.with(Ink::Good, "nobody noticed")),
+        (None, _) => row("RTO", &paint.with(Ink::Good, "no outage")),
         (Some(worst), rto) => {
             let outage = &measure.outages[worst];
             let (onset, end) = (thousandths(outage.onset), thousandths(outage.to));
             let text = match rto {
-                Rto::Lasted(span) => format!("{} s, {onset} to {end}", rounded(span)),
+                Rto::Lasted(span) => format!("{} s, from {onset} s to {end} s", rounded(span)),
                 Rto::LongerThan(span) if rto != outage.rto => {
-                    format!("> {} s; the run ended in another outage, from {onset}", rounded(span))
+                    format!(
+                        "> {} s; the run ended during another outage that began at {onset} s",
+                        rounded(span)
+                    )
                 }
                 Rto::LongerThan(span) => {
-                    format!("> {} s, from {onset}; the run ended first", rounded(span))
+                    format!(
+                        "> {} s, from {onset} s; not recovered by the end of the run",
+                        rounded(span)
+                    )
                 }
             };
             let ink = if rto.censored() { Ink::Bad } else { Ink::Strong };
             row("RTO", &paint.with(ink, &text));
-            if let Some(text) = unbroken(service) {
-                row("", &text);
-            }
-            if rto.censored() && outage.ended_by.is_some() && measure.served_at_end {
-                row("", &format!("no request was bad after {end}; raise run.horizon"));
-            }
             let first = measure.rto_first.map_or("none".to_owned(), |span| rounded(span) + " s");
-            row("new clients", &format!("first served in time: {first}"));
+            row("new requests", &format!("time to first success: {first}"));
         }
     }
     if let Some(gap) = measure.ack_gap {
-        row("silence", &format!("{} s between acknowledgements at most", rounded(gap)));
+        row("ack gap", &format!("up to {} s between acknowledgements", rounded(gap)));
     }
     if let Some(age) = measure.staleness {
-        row("staleness", &format!("reads showed what was replaced {} s ago at most", rounded(age)));
+        row("staleness", &format!("reads were up to {} s out of date", rounded(age)));
     }
     let unavailable = match measure.outages.len() {
-        0 => "never".to_owned(),
+        0 => "none".to_owned(),
         outages => format!("{} s in {}", rounded(measure.unavailable), plural(outages, "outage")),
     };
     let (failed, unknown) = (measure.failed, measure.unknown);
-    row("unavailable", &format!("{unavailable}; {failed} failed, {unknown} unknown"));
+    row("downtime", &format!("{unavailable}; {failed} failed, {unknown} with unknown outcome"));
     if let Some(loss) = &measure.loss {
         let (ink, text) = lost(loss);
         row("RPO", &paint.with(ink, &text));
-        if 0 < loss.halves {
-            let writes = plural(usize::try_from(loss.halves).unwrap_or(usize::MAX), "write");
-            let text = format!("{writes} half there: what one store has, another lacks");
-            row("", &paint.with(Ink::Bad, &text));
-        }
     }
-    phases(page, service, paint);
+    phases(page, service, Shown { paint, details: true });
 }
 
 /// What the RTO does not count, if anything.
 pub(super) fn unbroken(service: &ServiceRecord) -> Option<String> {
     let span = service.measure.unbroken()?;
-    Some(format!("{} s with outages between which nobody was served", rounded(span)))
+    Some(format!(
+        "RTO is {} s if outages with no successful request between them count as one",
+        rounded(span)
+    ))
 }
 
 /// The RPO, and what is gone.
 pub(super) fn lost(loss: &Loss) -> (Ink, String) {
     let bytes =
         if loss.lost_bytes == 0 { String::new() } else { format!(", {} bytes", loss.lost_bytes) };
-    let sum = format!("lost {} acknowledged writes{bytes}", loss.lost_ops);
+    let sum = format!("lost {}{bytes}", plural(loss.lost_ops, "acknowledged write"));
     match (loss.rpo, loss.lost_ops) {
-        (Some(_), 0) => (Ink::Good, "nothing lost".to_owned()),
+        (Some(_), 0) => (Ink::Good, "no data loss".to_owned()),
         (Some(SimDuration::ZERO), _) => {
-            (Ink::Bad, format!("0 s, yet {sum}: all were written after the fault"))
+            (Ink::Bad, format!("0 s, but {sum}, all written after the fault"))
         }
         (Some(age), _) if loss.rpo_at_least => {
-            (Ink::Bad, format!("{} s or more, back to the first writes: {sum}", rounded(age)))
+            (Ink::Bad, format!("at least {} s (back to the first writes): {sum}", rounded(age)))
         }
         (Some(age), _) if age < loss.later => {
             let (age, later) = (rounded(age), rounded(loss.later));
-            (Ink::Bad, format!("{age} s, and the writes of {later} s after the fault: {sum}"))
+            (Ink::Bad, format!("{age} s, plus {later} s of writes after the fault: {sum}"))
         }
         (Some(age), _) => (Ink::Bad, format!("{} s: {sum}", rounded(age))),
         (None, 0) if loss.unaudited == 0 => {
-            (Ink::Doubt, "not known: two still serve, and their writes conflict".to_owned())
+            (Ink::Doubt, "unknown: two nodes still serve conflicting writes".to_owned())
         }
-        (None, 0) => (Ink::Doubt, format!("not known: {} writes not audited", loss.unaudited)),
-        (None, _) => (Ink::Bad, format!("{sum} at least; {} writes not audited", loss.unaudited)),
+        (None, 0) => (Ink::Doubt, format!("unknown: {} writes not read back", loss.unaudited)),
+        (None, _) if loss.unaudited == 0 => {
+            (Ink::Bad, format!("unknown: two nodes still serve conflicting writes; {sum} or more"))
+        }
+        (None, _) => (Ink::Bad, format!("{sum} or more; {} writes not read back", loss.unaudited)),
     }
 }
 
 /// So many of a phase's parts are told, the largest; all of them stand in the JSON.
 const PARTS_TOLD: usize = 2;
 
-fn phases(page: &mut String, service: &ServiceRecord, paint: Paint) {
+fn phases(page: &mut String, service: &ServiceRecord, Shown { paint, details }: Shown) {
     let whole = service.phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
-    let Some(widest) = service.phases.iter().map(|phase| phase.name.chars().count()).max() else {
-        return;
-    };
-    for phase in &service.phases {
-        let (name, span) = (&phase.name, rounded(phase.span));
-        let bar = bar(phase.span.as_nanos(), whole.as_nanos(), 20);
-        let large = |(_, part): &&(String, SimDuration)| whole.scaled(1, 100) <= *part;
-        let told = phase.parts.iter().filter(large).take(PARTS_TOLD);
-        let mut parts: Vec<_> =
-            told.map(|(name, part)| format!("{name} {}", rounded(*part))).collect();
-        if parts.len() == PARTS_TOLD && PARTS_TOLD < phase.parts.iter().filter(large).count() {
-            parts.push("…".to_owned());
+    let is_large = |span: SimDuration| whole.scaled(1, 100) <= span;
+    let text = |span| if details { rounded(span) + " s" } else { duration_text(span) };
+    let phases = if details { &service.phases } else { &summary::phase_totals(&service.phases) };
+    let phases = phases.iter().filter(|phase| details || is_large(phase.span));
+    let widest = phases.clone().map(|phase| display_label(&phase.name).chars().count()).max();
+    let (indent, parts_shown) = if details { ("    ", PARTS_TOLD) } else { ("  ", 1) };
+    for phase in phases {
+        let mut large = phase.parts.iter().filter(|(_, span)| is_large(*span));
+        let part = |(name, span): &(String, _)| format!("{} {}", display_label(name), text(*span));
+        let mut parts: Vec<_> = large.by_ref().take(parts_shown).map(part).collect();
+        parts.extend(large.next().map(|_| "…".to_owned()));
+        let (name, span) = (display_label(&phase.name), text(phase.span));
+        let bar = bar(phase.span.as_nanos(), whole.as_nanos(), 10);
+        let prefix = format!("{indent}{name:<0$} {span:>9}  {bar:<10}  ", widest.unwrap_or(0));
+        if parts.is_empty() {
+            line(page, prefix.trim_end());
+        } else {
+            let parts = parts.join(", ");
+            let parts = if details { &parts } else { &hanging(&prefix, &parts)[prefix.len()..] };
+            line(page, &format!("{prefix}{}", paint.with(Ink::Faint, parts)));
         }
-        let parts = paint.with(Ink::Faint, &parts.join(", "));
-        let text = format!("    {name:<widest$}  {span:>8} s  {bar:<20}  {parts}");
-        line(page, text.trim_end());
     }
 }
 
-fn split_brain(page: &mut String, resources: &[ResourceRecord], paint: Paint) {
+fn split_brain(page: &mut String, resources: &[ResourceRecord], Shown { paint, details }: Shown) {
     let title = paint.with(Ink::Strong, "split brain");
     let (whole, split): (Vec<_>, Vec<_>) =
         resources.iter().partition(|resource| resource.found.grade() == 0);
-    let none = whole.iter().map(|resource| resource.resource.as_str()).collect::<Vec<_>>();
-    let none = format!("{} of {}", paint.with(Ink::Good, "none"), none.join(", "));
     match (split.is_empty(), whole.is_empty()) {
         (true, true) => return,
-        (true, false) => return line(page, &format!("\n{title}  {none}")),
-        (false, _) => line(page, &format!("\n{title}")),
+        (true, false) => line(page, &format!("{title}  {}", paint.with(Ink::Good, "none"))),
+        (false, _) => line(page, &title),
     }
     for resource in split {
         let (ink, rows) = divided(&resource.found);
         let text = rows.join(&format!("\n{}", " ".repeat(resource.resource.chars().count() + 4)));
         line(page, &format!("  {}  {}", resource.resource, paint.with(ink, &text)));
     }
-    if !whole.is_empty() {
-        line(page, &format!("  {none}"));
+    if details && !whole.is_empty() {
+        let names: Vec<_> = whole.iter().map(|resource| resource.resource.as_str()).collect();
+        line(page, &hanging("  none in ", &names.join(", ")));
     }
 }
 
@@ -319,15 +324,15 @@ fn divided(found: &SplitBrain) -> (Ink, Vec<String>) {
     let (writes, reads) = (found.conflicting_writes, found.stale_reads);
     let (ink, service) = match found.grade() {
         0 | 1 => (Ink::Doubt, None),
-        2 => (Ink::Bad, Some(format!("stale service: {reads} reads"))),
+        2 => (Ink::Bad, Some(format!("stale reads: {reads}"))),
         3.. => {
             let counts = format!("{writes} conflicting writes, {reads} stale reads");
             (Ink::Bad, Some(format!("divergence: {counts}")))
         }
     };
-    let dual = rounded(found.dual_belief);
+    let dual = duration_text(found.dual_belief);
     let more = if found.dual_is_open { "> " } else { "" };
-    let belief = (!found.dual_belief.is_zero()).then(|| format!("dual belief for {more}{dual} s"));
+    let belief = (!found.dual_belief.is_zero()).then(|| format!("dual active for {more}{dual}"));
     let dated = [(service, found.first_at()), (belief, found.first[0].as_ref().map(|one| one.at))];
     let dated = dated.into_iter().filter_map(|(text, at)| {
         Some(text? + &at.map_or(String::new(), |at| format!(", from {} s", thousandths(at))))
@@ -339,7 +344,7 @@ fn census(page: &mut String, rows: &[CensusRow], paint: Paint) {
     let Some(most) = rows.iter().map(|row| row.count).max() else { return };
     let count = most.to_string().len();
     let kind = rows.iter().map(|row| row.kind.chars().count()).max().unwrap_or(0);
-    line(page, &format!("\n{}", paint.with(Ink::Strong, "calls")));
+    line(page, &format!("\n{}", paint.with(Ink::Strong, "message counts")));
     for CensusRow { kind: name, from, to, count: calls, bytes } in rows {
         line(page, &format!("  {calls:>count$}  {name:<kind$}  {from} → {to}, {bytes} bytes"));
     }
@@ -355,7 +360,7 @@ fn verdict(page: &mut String, record: &Record, shown: Shown) {
         Verdict::Violated(_) => Ink::Bad,
         Verdict::Inconclusive(_) => Ink::Doubt,
     };
-    line(page, &format!("\nverdict  {}", paint.with(ink, verdict.name())));
+    line(page, &format!("verdict  {}", paint.with(ink, verdict.name())));
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for violation in &record.violations {
         let count = counts.entry(violation.property).or_default();
@@ -364,11 +369,14 @@ fn verdict(page: &mut String, record: &Record, shown: Shown) {
             continue;
         }
         let at = thousandths(violation.at);
-        line(page, &format!("  {} at {at} s: {}", violation.property, violation.claim));
         let events: Vec<_> = violation.evidence.iter().map(|event| event.0.to_string()).collect();
-        if !events.is_empty() {
-            line(page, &format!("    events {}", events.join(", ")));
-        }
+        let events = match events.len() {
+            0 => String::new(),
+            1 => format!(" (event {})", events[0]),
+            _ => format!(" (events {})", events.join(", ")),
+        };
+        line(page, &format!("  {} at {at} s{events}", violation.property));
+        line(page, &hanging("    ", &violation.claim));
     }
     for (property, count) in counts.into_iter().filter(|(_, count)| VIOLATIONS_TOLD < *count) {
         if !shown.details {
@@ -377,13 +385,8 @@ fn verdict(page: &mut String, record: &Record, shown: Shown) {
         }
     }
     for gap in &record.gaps {
-        line(page, &format!("  not seen: {gap}"));
+        line(page, &hanging("  incomplete: ", &gap.to_string()));
     }
-    led_to(page, &record.led_to, shown);
-    let (digest, history) = (hex(record.digest), hex(record.history_digest));
-    let text = format!("digest {digest}, history {history}");
-    line(page, &paint.with(Ink::Faint, &text));
-    let _ = writeln!(page, "repeat it: {}", record.reproduce);
 }
 
 /// `1 outage`, `2 outages`.
@@ -401,12 +404,39 @@ mod tests {
     fn the_page_is_golden_and_narrow() {
         let page = run(&sample::record(), Shown { paint: Paint::PLAIN, details: true });
         expect_file!["golden/run.txt"].assert_eq(&page);
-        assert!(page.lines().all(|line| line.chars().count() <= 110));
+        assert!(page.lines().all(|line| line.chars().count() <= WIDTH));
+    }
+
+    #[test]
+    fn default_page_ends_with_results_and_verdict() {
+        let page = run(&sample::record(), Shown { paint: Paint::PLAIN, details: false });
+        expect_file!["golden/run-summary.txt"].assert_eq(&page);
+    }
+
+    #[test]
+    fn causes_that_only_repeat_the_timeline_need_details() {
+        let mut record = sample::record();
+        record.led_to = record.timeline.clone();
+        for details in [false, true] {
+            let page = run(&record, Shown { paint: Paint::PLAIN, details });
+            assert_eq!(page.contains("events leading to"), details);
+        }
+    }
+
+    #[test]
+    fn long_messages_wrap_without_losing_words() {
+        let mut record = sample::record();
+        record.timeline[3].what = "word ".repeat(50);
+        record.violations[0].claim = "word ".repeat(50);
+        let page = run(&record, Shown { paint: Paint::PLAIN, details: false });
+        assert!(page.lines().all(|line| line.chars().count() <= WIDTH), "{page}");
+        assert_eq!(page.matches("word").count(), 100);
     }
 
     #[test]
     fn what_comes_again_and_again_is_told_once() {
         let mut record = sample::record();
+        record.failovers.clear();
         let step = &record.timeline[3..5];
         record.timeline = [step, step, step, step, &record.timeline[5..]].concat();
         let told = |details| {
@@ -415,20 +445,21 @@ mod tests {
         };
         assert_eq!((told(false), told(true)), (1, 4));
         let page = run(&record, Shown { paint: Paint::PLAIN, details: false });
-        assert!(page.contains("… these 2 lines 4 times, until 31.299 s"), "{page}");
+        assert!(page.contains("takes the lock (+3 similar)"), "{page}");
         assert!(page.contains("back after 2.531 s"), "{page}");
     }
 
     #[test]
     fn loops_that_overtake_each_other_are_counted() {
         let mut record = sample::record();
+        record.failovers.clear();
         // Thue and Morse: no block comes three times in a row.
         let turns = (0..200_u32).map(|n| &record.timeline[3 + n.count_ones() as usize % 2]);
         record.timeline = turns.chain(&record.timeline[5..]).cloned().collect();
         let page = |details| run(&record, Shown { paint: Paint::PLAIN, details });
-        assert_eq!([false, true].map(|all| page(all).matches("takes the lock").count()), [2, 100]);
+        assert_eq!([false, true].map(|all| page(all).matches("takes the lock").count()), [1, 100]);
         let page = page(false);
-        assert!(page.contains("196 more lines") && page.contains("back after 2.531 s"), "{page}");
+        assert!(page.contains("(+99 similar)") && page.contains("back after 2.531 s"), "{page}");
     }
 
     #[test]

@@ -39,7 +39,7 @@ pub fn trace(record: &Record, trace: &Trace) -> String {
         let Step { event, at, lane, message, cause, gate, .. } = step;
         let from = message.map_or(String::new(), |(_, from)| format!(" from {}", name(from)));
         let gate = if gate.0 == 0 { String::new() } else { format!(", gate #{}", gate.0) };
-        let (what, number) = (format!("{}{from}", step.label()), format!("#{}", event.0));
+        let (what, number) = (step.readable_label() + &from, format!("#{}", event.0));
         let (when, who, cause) = (exact(*at), name(*lane), cause.0);
         let _infallible =
             writeln!(page, "{when:>14} {number:>9}  {who:widest$}  {what:<56} ← #{cause}{gate}");

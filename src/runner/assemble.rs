@@ -137,8 +137,12 @@ pub(super) fn assemble(
     for system in registry.systems() {
         for companion in (system.companions)(&placed) {
             let beside = placed.iter().find(|other| other.name == companion.beside);
-            let beside =
-                beside.ok_or_else(|| format!("{} stands beside nobody", companion.name))?;
+            let beside = beside.ok_or_else(|| {
+                format!(
+                    "cannot place {}: the process it must share a host with does not exist",
+                    companion.name
+                )
+            })?;
             let (host, rack, config) = (beside.host, beside.rack, beside.config.clone());
             let region = beside.region;
             let options = ProcessOptions { agent: true, ..ProcessOptions::default() };
@@ -170,7 +174,7 @@ pub(super) fn assemble(
     if let Some(plant) =
         scenario.plants.iter().find(|plant| is_absent(plant, &population, registry))
     {
-        return Err(format!("{plant} is a bug of a system of which this design has no process"));
+        return Err(format!("cannot inject {plant}: this design does not run the affected system"));
     }
     Ok(Assembled { world, population, names })
 }
@@ -211,9 +215,10 @@ pub(super) fn blueprint(
     registry: &Registry,
 ) -> Result<Box<dyn Process>, String> {
     let role = registry.role(&placed.built_by);
-    let role = role.ok_or_else(|| format!("no system registers the role {}", placed.built_by))?;
+    let role =
+        role.ok_or_else(|| format!("unknown role {}; see `hadr list roles`", placed.built_by))?;
     build.system = registry.system_of(role.name).map_or("", |system| system.name);
-    (role.build)(build, placed).map_err(|why| format!("{} cannot be built: {why}", placed.name))
+    (role.build)(build, placed).map_err(|why| format!("cannot set up {}: {why}", placed.name))
 }
 
 /// Whether a plant could change nothing, so that a search for it would pass in vain.

@@ -102,7 +102,10 @@ impl Session {
         let measured = self.measures.clone().finish(end);
         let (violations, mut gaps) = self.oracle.clone().finish(end);
         if let Some(limit) = self.world.limit_hit() {
-            gaps.insert(0, Gap::Unseen { what: format!("the run hit {limit} and was ended") });
+            gaps.insert(
+                0,
+                Gap::Unseen { what: format!("the run was aborted at a limit: {limit}") },
+            );
         }
         let faults = self.fault_records(end, &mut gaps);
         // An outage that has begun is censored; one that is yet to come must not pass for none.
@@ -144,7 +147,8 @@ impl Session {
         split_brain.sort_by(|one, other| one.resource.cmp(&other.resource));
         let mut services: Vec<ServiceRecord> = Vec::new();
         let zero = SimTime::START + self.scenario.run.warm_up;
-        let unasked = |name| format!("nobody asked for {name}: raise its rate, or run.horizon");
+        let unasked =
+            |name| format!("{name} received no requests; increase its rate or run.horizon");
         gaps.extend(self.unasked().map(|name| Gap::Unseen { what: unasked(name) }));
         let first_fault = faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min();
         let all = (0..).map(ServiceName).zip(self.names.services.iter().zip(measured.services));
@@ -159,7 +163,7 @@ impl Session {
             if was_cold && onset < first_fault || !was_warm && began_late {
                 gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
             } else if was_cold && first_fault.is_none() && measure.acked == 0 {
-                gaps.push(Gap::Unseen { what: format!("{service} has never served anybody") });
+                gaps.push(Gap::Unseen { what: format!("{service} never served a request") });
             }
             if let Some(loss) = measure.loss.as_ref().filter(|loss| loss.unaudited != 0) {
                 let (service, unaudited) = (service.clone(), loss.unaudited);
@@ -251,7 +255,7 @@ impl Session {
                 // It met the audit, and no client.
                 Fate::Struck { at, .. } if end < at => never(TOO_LATE),
                 Fate::Struck { at, until, .. } if until == Some(at) && is_overdue(at) => {
-                    never("it was due after its own end: jitter does not move `before`")
+                    never("it was scheduled after its own end (jitter does not shift `before`)")
                 }
                 Fate::NeverStruck(Unstruck::NoTrigger)
                     if fault.when == When::at(fault.when.after) =>
@@ -282,20 +286,25 @@ fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<Timelin
             lines.push(TimelineLine { at, event, who, what, weight });
         };
         if !goes_on {
-            line(outage.from, "requests begin to fail or hang".to_string());
+            line(outage.from, "outage started: requests fail or hang".to_string());
         }
         goes_on = outage.ended_by.is_none(); // nobody asked for a while, nobody was served
         if !outage.rto.censored() && !goes_on {
             let after = outage.rto.span() + SimDuration::from_micros(500); // to the nearest
-            let after = SimDuration::from_millis(after.as_millis());
+            let minutes = (after.as_millis() + 30_000) / 60_000;
+            let after = match after.as_millis() / 1_000 {
+                0..600 => format!("{} s", SimDuration::from_millis(after.as_millis())),
+                600..7_200 => format!("{minutes} min"),
+                7_200.. => format!("{} h {} min", minutes / 60, minutes % 60),
+            };
             let struck = faults.iter().filter_map(|fault| fault.at).min();
             let what = match struck {
                 Some(at) if at <= outage.onset => "the fault",
                 Some(_) | None if outage.onset < outage.from => "run.measure_from",
-                Some(_) | None => "it began, without a fault",
+                Some(_) | None => "the outage started (no fault)",
             };
-            let ends = outage.failed_by.map_or("good again", |_| "the last request fails");
-            line(outage.to, format!("{ends}, {after} s after {what}"));
+            let ends = outage.failed_by.map_or("recovered", |_| "last request failed");
+            line(outage.to, format!("{ends} {after} after {what}"));
         }
     }
     lines

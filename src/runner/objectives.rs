@@ -79,7 +79,7 @@ impl Asked {
                     property: PROPERTY,
                     at,
                     claim: format!(
-                        "{}: it was {}",
+                        "{}: measured {}",
                         objective.text,
                         shown(objective.measure, value)
                     ),
@@ -113,7 +113,9 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
     let mut runs: Vec<_> = records.iter().filter_map(seen).collect();
     // Shortest first, what was not seen to end last.
     runs.sort_by_key(|(value, _)| (value.is_none(), *value));
-    let Some(longest) = runs.last() else { return Held::Unseen("nothing was measured") };
+    let Some(longest) = runs.last() else {
+        return Held::Unseen("no run produced this measurement");
+    };
     let values: Vec<Option<u64>> = runs.iter().map(|(value, _)| *value).collect();
     let ((value, record), is_sure) = match statistic {
         Statistic::Each => {
@@ -151,21 +153,23 @@ fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held 
         _ if of == Of::Design && !is_sure => Held::Unseen("too few runs"),
         false => Held::No { value, at: record.ended_at },
         true if is_loss && bound.high.is_some() && losses.any(unaudited) => {
-            Held::Unseen("not all writes could be read back")
+            Held::Unseen("some acknowledged writes could not be read back")
         }
-        true if of == Of::Design && records.iter().any(Record::went_unharmed) => {
-            Held::Unseen("in some runs no fault struck, or too early or late, or commands failed")
-        }
+        true if of == Of::Design && records.iter().any(Record::went_unharmed) => Held::Unseen(
+            "in some runs faults were skipped or mistimed, or operator commands failed",
+        ),
         true if may_be_more(objective, is_cut_short, &runs, of) => {
-            Held::Unseen("in a longer run it would be more")
+            Held::Unseen("the value is only a lower bound; a longer run would measure more")
         }
-        true if may_be_more(objective, is_split, &runs, of) => {
-            Held::Unseen("nobody was served between two outages: raise the rate, or run.stability")
-        }
+        true if may_be_more(objective, is_split, &runs, of) => Held::Unseen(
+            "no request succeeded between two outages; increase the request rate or run.stability",
+        ),
         true if of == Of::Design
             && may_be_more(objective, |one| is_cut_short(one) || is_ageless(one), &runs, of) =>
         {
-            Held::Unseen("writes from after the fault are lost, and have no age; see lost_acked")
+            Held::Unseen(
+                "writes made after the fault were lost, which RPO does not count; see lost_acked",
+            )
         }
         true => Held::Yes,
     }
@@ -291,7 +295,7 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
 }
 
 fn shown(measure: Measure, value: Option<u64>) -> String {
-    let Some(value) = value else { return "longer than was seen".to_owned() };
+    let Some(value) = value else { return "no final value before the run ended".to_owned() };
     match measure {
         Measure::Rto
         | Measure::RtoFirst

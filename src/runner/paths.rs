@@ -93,12 +93,14 @@ impl Paths<'_> {
             let worst = measure.worst.map(|worst| measure.outages[worst]);
             let why = match unkept {
                 Unkept::Onset if worst.is_some_and(|worst| worst.onset < worst.from) => {
-                    "it is measured from before any fault; jitter does not move run.measure_from"
+                    "run.measure_from is before the first fault (jitter does not shift it)"
                 }
-                Unkept::Onset => "its outage began before any fault",
-                Unkept::End => "its causes overflowed",
+                Unkept::Onset => "the outage started before the first fault",
+                Unkept::End => "the buffer of causal events overflowed",
             };
-            gaps.push(Gap::Unseen { what: format!("the critical path of {service}: {why}") });
+            gaps.push(Gap::Unseen {
+                what: format!("the critical path of {service} is incomplete: {why}"),
+            });
         }
         let last = self.registry.services().find(|spec| spec.name == service);
         self.cut(&path, measure, last.map_or("rest", |spec| spec.last_phase))

@@ -64,17 +64,26 @@ pub struct Record {
 }
 
 /// What is not seen of a run whose horizon follows a fault by less than `stability`.
-pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
+pub(super) const CUT_SHORT: &str =
+    "the run ended too soon after the last fault; increase run.horizon";
 /// What is said of a service whose worst outage is its start, behind its name.
-pub(super) const NOT_YET_UP: &str = "was not up before the fault: lengthen run.warm_up";
+pub(super) const NOT_YET_UP: &str = "was not available before the fault; increase run.warm_up";
 /// What is not seen of a plan of commands alone, which have failed unnoticed.
-pub(super) const IN_VAIN: &str = "what the operator's command costs: it has failed";
+pub(super) const IN_VAIN: &str = "the operator command failed, so its impact was not measured";
 /// Why a fault has not struck that was due behind the horizon.
-pub(super) const TOO_LATE: &str = "it came after the run's end";
+pub(super) const TOO_LATE: &str = "it was scheduled after the end of the run";
+
+/// The same four messages as version 0.1.0 wrote them. Stored runs and shards contain these.
+mod v0_1 {
+    pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
+    pub(super) const NOT_YET_UP: &str = "was not up before the fault: lengthen run.warm_up";
+    pub(super) const IN_VAIN: &str = "what the operator's command costs: it has failed";
+    pub(super) const TOO_LATE: &str = "it came after the run's end";
+}
 
 impl Record {
     /// What is said of runs that [went unharmed](Self::went_unharmed).
-    pub const UNHARMED: &str = "no fault struck, or too early or late, or commands failed";
+    pub const UNHARMED: &str = "faults were skipped or mistimed, or operator commands failed";
 
     /// Whether it was to be injured and was not, or before it was up, or ended before a fault could
     /// show: it says nothing of its disaster. Commands and supervisors may have been there to bring
@@ -82,9 +91,11 @@ impl Record {
     pub fn went_unharmed(&self) -> bool {
         let is_untimely = |gap: &Gap| match gap {
             Gap::Unseen { what } => {
-                [CUT_SHORT, IN_VAIN].contains(&&**what) || what.ends_with(NOT_YET_UP)
+                [CUT_SHORT, IN_VAIN, v0_1::CUT_SHORT, v0_1::IN_VAIN].contains(&&**what)
+                    || what.ends_with(v0_1::NOT_YET_UP)
+                    || what.ends_with(NOT_YET_UP)
             }
-            Gap::FaultNeverStruck { why, .. } => why == TOO_LATE,
+            Gap::FaultNeverStruck { why, .. } => why == TOO_LATE || why == v0_1::TOO_LATE,
             Gap::CheckerGaveUp { .. } | Gap::AuditIncomplete { .. } => false,
         };
         if self.gaps.iter().any(is_untimely) {
@@ -258,5 +269,21 @@ impl Record {
     pub fn without_story(self) -> Record {
         let (timeline, led_to, census) = (Vec::new(), Vec::new(), Vec::new());
         Record { timeline, led_to, census, ..self }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runner::sample;
+
+    #[test]
+    fn recognizes_mistimed_faults_in_records_of_version_0_1() {
+        let with = |gaps| Record { gaps, ..sample::record() }.went_unharmed();
+        assert!(!with(vec![]));
+        for what in [v0_1::CUT_SHORT, v0_1::IN_VAIN, &format!("hdfs {}", v0_1::NOT_YET_UP)] {
+            assert!(with(vec![Gap::Unseen { what: what.to_owned() }]), "{what}");
+        }
+        assert!(with(vec![Gap::FaultNeverStruck { index: 0, why: v0_1::TOO_LATE.to_owned() }]));
     }
 }

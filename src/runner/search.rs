@@ -203,7 +203,7 @@ impl Session {
         let history_digest = self.history_digest();
         let (violations, mut gaps) = self.oracle.finish(ended_at);
         if let Some(limit) = self.world.limit_hit() {
-            gaps.push(Gap::Unseen { what: format!("the run hit {limit} and was ended") });
+            gaps.push(Gap::Unseen { what: format!("the run was aborted at a limit: {limit}") });
         }
         let services = self.names.services.iter().zip(self.measures.finish(ended_at).services);
         for (service, measure) in services.filter(|_| ended_well) {

@@ -139,7 +139,8 @@ impl Session {
             groups: groups.into(),
             resources: names.resources.clone().into(),
             services: names.services.clone().into(),
-        });
+        })
+        .with_notations(super::words::notations(&names).collect());
         let injuries = Injuries::plan(&scenario, names.clone(), seed);
         let audit_names: Vec<NoteName> =
             registry.roles().filter_map(|role| role.client).map(|spec| spec.audit_ended).collect();
@@ -477,7 +478,9 @@ impl Session {
         for (events, branch) in lineage.forks() {
             session.advance_to_event(*events);
             if session.horizon() < session.now() {
-                return Err(format!("no fork at event {events}: it lies beyond the horizon"));
+                return Err(format!(
+                    "cannot fork at event {events}: the run ends before that event"
+                ));
             }
             session = session.fork(*branch);
         }

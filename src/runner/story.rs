@@ -54,7 +54,7 @@ impl Story {
     pub(super) fn turn(&mut self, at: SimTime, event: EventId, who: &str, life: Life) {
         let (what, weight) = match life {
             Life::Started => ("started".to_string(), Weight::Detail),
-            Life::Exited(reason) => (format!("exits: {reason}"), Weight::Alarm),
+            Life::Exited(reason) => (format!("exited: {reason}"), Weight::Alarm),
             // The fault's own line says so.
             Life::Killed | Life::Stopped | Life::Resumed => return,
         };
@@ -62,7 +62,7 @@ impl Story {
     }
 
     pub(super) fn errand_lost(&mut self, at: (SimTime, EventId), who: &str) {
-        self.line(at, who, "dies in the middle of a command".to_string(), Weight::Alarm);
+        self.line(at, who, "died while running an operator command".to_string(), Weight::Alarm);
     }
 
     /// Who noted a fact, and what it says.

@@ -8,10 +8,24 @@ use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::world::World;
 use crate::history::{Action, Fact, NoteName, Outcome, ResourceName, ServiceName};
+use crate::oracle::Notation;
 use crate::systems::{Names, NoteSpec};
 
 /// A larger term is no count but a session's id, which says nothing to people.
 const TERM_TOLD_MAX: u64 = 0xffff_ffff;
+
+/// The notation of each resource, by `ResourceName`.
+pub(super) fn notations(names: &Names) -> impl Iterator<Item = Notation> {
+    names.resources.iter().zip(&names.owners).map(|(resource, owner)| {
+        match (*owner, resource.rsplit('/').next()) {
+            ("zookeeper", _) => Notation::Zxid,
+            // HDFS also registers resources that are not edit logs.
+            ("hdfs", Some("lock" | "site" | "file-names")) => Notation::Generic,
+            ("hdfs", _) => Notation::Txid,
+            _ => Notation::Generic,
+        }
+    })
+}
 
 /// What the numbers in facts stand for.
 pub(super) struct Words<'a> {
@@ -24,7 +38,7 @@ impl Words<'_> {
     /// Who noted something; the run itself says that all has healed.
     pub(super) fn who(&self, process: ProcessId) -> &str {
         let is_somebody = process.index() < self.world.process_count();
-        if is_somebody { self.world.process_name(process) } else { "the run" }
+        if is_somebody { self.world.process_name(process) } else { "simulator" }
     }
 
     fn resource(&self, resource: ResourceName) -> &str {
@@ -38,112 +52,118 @@ impl Words<'_> {
     /// Operations, objects, sessions and contents are numbers without a name: they are in hex.
     pub(super) fn say(&self, fact: &Fact) -> String {
         let of = |resource| self.resource(resource);
+        let notation = |resource: ResourceName| {
+            notations(self.names).nth(resource.0 as usize).unwrap_or_default()
+        };
+        let at = |resource, position| notation(resource).position(position);
+        let epoch = |resource, term| notation(resource).term(term);
+        let entry = |resource, position| format!("{} of {}", at(resource, position), of(resource));
         match *fact {
             Fact::Invoked { service, op, .. } => {
-                format!("calls {}: operation {:x}", self.service(service), op.0)
+                format!("sent operation {:x} to {}", op.0, self.service(service))
             }
             Fact::Threaded { op, thread } => {
-                format!("gives operation {:x} to thread {thread}", op.0)
+                format!("assigned operation {:x} to thread {thread}", op.0)
             }
             Fact::Ended { op, outcome, .. } => format!("operation {:x} {}", op.0, ending(outcome)),
             Fact::Touched { op, object, action, .. } => {
                 format!("operation {:x} {} object {:x}", op.0, verb(action), object.0)
             }
             Fact::Answered { op, position, content, .. } => {
-                format!("operation {:x} finds {:x} at {}", op.0, content.0, position.0)
+                let position = Notation::response_position(position);
+                format!("operation {:x} returned {:x} at {position}", op.0, content.0)
             }
-            Fact::Audited { op, present: true, .. } => format!("finds what {:x} wrote", op.0),
-            Fact::Audited { op, present: false, .. } => format!("misses what {:x} wrote", op.0),
-            Fact::Repaired { after, .. } => format!("has repaired what it could, after {after} s"),
+            Fact::Audited { op, present: true, .. } => format!("audit: write {:x} found", op.0),
+            Fact::Audited { op, present: false, .. } => format!("audit: write {:x} missing", op.0),
+            Fact::Repaired { after, .. } => format!("finished the data repair after {after} s"),
             Fact::Found { op, parts, of, .. } => {
-                format!("finds {parts} of {of} parts of {:x}", op.0)
+                format!("audit: found {parts} of {of} parts of write {:x}", op.0)
             }
             Fact::RoleClaimed { resource, role, term } => {
                 let counts = (1..=TERM_TOLD_MAX).contains(&term.0);
-                let term = if counts { format!(" (term {})", term.0) } else { String::new() };
-                format!("{} of {}{term}", role.name(), of(resource))
+                let term = counts.then(|| format!(" ({})", epoch(resource, term)));
+                format!("became {} for {}{}", role.name(), of(resource), term.unwrap_or_default())
             }
             Fact::RoleLost { resource, role, .. } => {
-                format!("no longer {} of {}", role.name(), of(resource))
+                format!("no longer {} for {}", role.name(), of(resource))
             }
             Fact::Believed { process, role } => {
-                let role = role.map_or("nothing", |role| role.name());
-                format!("takes {} for {role}", self.who(process))
+                let role = role.map_or("unknown", |role| role.name());
+                format!("recorded the state of {} as {role}", self.who(process))
             }
             Fact::RoleServed { resource, position, .. } => {
-                format!("answers a read of {} at {}", of(resource), position.0)
+                format!("served a read at {}", entry(resource, position))
             }
             Fact::RoleWrote { resource, position, .. } => {
-                format!("confirms a write to {} at {}", of(resource), position.0)
+                format!("acknowledged a write at {}", entry(resource, position))
             }
             Fact::Led { resource, to } => {
-                format!("leads users of {} to {}", of(resource), self.who(to))
+                format!("routed clients of {} to {}", of(resource), self.who(to))
             }
-            Fact::Reached { holder, .. } => format!("is served by {}", self.who(holder)),
+            Fact::Reached { holder, .. } => format!("was served by {}", self.who(holder)),
             Fact::Collided { resource, position } => {
-                format!("finds two writes to {} at {}", of(resource), position.0)
+                format!("found conflicting writes at {}", entry(resource, position))
             }
             Fact::TermBegun { resource, term } => {
-                format!("begins term {} of {}", term.0, of(resource))
+                format!("started {} of {}", epoch(resource, term), of(resource))
             }
             Fact::Promised { resource, term } => {
-                format!("promises term {} of {}", term.0, of(resource))
+                format!("promised {} of {}", epoch(resource, term), of(resource))
             }
             Fact::Acknowledged { resource, position, content, .. } => {
-                format!("acknowledges entry {} of {}: {:x}", position.0, of(resource), content.0)
+                format!("acknowledged {} (hash {:x})", entry(resource, position), content.0)
             }
             Fact::Durable { resource, position, content, .. } => {
-                format!("has stored entry {} of {}: {:x}", position.0, of(resource), content.0)
+                format!("persisted {} (hash {:x})", entry(resource, position), content.0)
             }
             Fact::Applied { resource, position, content, .. } => {
-                format!("applies entry {} of {}: {:x}", position.0, of(resource), content.0)
+                format!("applied {} (hash {:x})", entry(resource, position), content.0)
             }
             Fact::Confirmed { resource, term, position } => {
-                format!("confirms {} up to {} in term {}", of(resource), position.0, term.0)
+                format!("confirmed {} in {}", entry(resource, position), epoch(resource, term))
             }
             Fact::Restored { resource, position } => {
-                format!("takes the state of {} at {}", of(resource), position.0)
+                format!("loaded the state at {}", entry(resource, position))
             }
-            Fact::Executed { position, client, request, .. } => {
-                format!("carries out request {request} of client {client:x} at {}", position.0)
+            Fact::Executed { resource, position, client, request } => {
+                let position = at(resource, position);
+                format!("executed request {request} of client {client:#x} at {position}")
             }
             Fact::Recounted { holder, copies, counted, .. } => {
-                format!("counts {counted} of the {copies} copies of {}", self.who(holder))
+                format!("had counted {counted} of the {copies} replicas on {}", self.who(holder))
             }
             Fact::Issued { resource, number, .. } => {
-                format!("gives out {number} of {}", of(resource))
+                format!("issued ID {number:#x} of {}", of(resource))
             }
             Fact::State { resource, position, content, .. } => {
-                format!("holds {:x} of {} at {}", content.0, of(resource), position.0)
+                format!("has state hash {:x} at {}", content.0, entry(resource, position))
             }
-            Fact::Listening { .. } => "begins to hear who lives".to_string(),
-            Fact::GaveUp { patience, .. } => {
-                format!("gives up somebody who may be silent for {patience} s")
-            }
+            Fact::Listening { .. } => "started monitoring heartbeats".to_string(),
+            Fact::GaveUp { patience, .. } => format!("declared a peer dead (timeout {patience} s)"),
             Fact::Owned { object, session, .. } => {
-                format!("holds object {:x} for session {:x}", object.0, session.0)
+                format!("has ephemeral node {:x} of session {:#x}", object.0, session.0)
             }
             Fact::Truncated { resource, position } => {
-                format!("drops {} after {}", of(resource), position.0)
+                format!("discarded any log entries after {}", entry(resource, position))
             }
-            Fact::Formatted { resource } => format!("has erased every copy of {}", of(resource)),
+            Fact::Formatted { resource } => format!("formatted all replicas of {}", of(resource)),
             Fact::CopyShipped { resource, position } => {
-                format!("ships a copy of {} up to {}", of(resource), position.0)
+                format!("shipped a copy of {} up to {}", of(resource), at(resource, position))
             }
             Fact::CopyPromoted { resource, position } => {
-                format!("serves a copy of {} up to {}", of(resource), position.0)
+                format!("promoted a copy of {} at {}", of(resource), at(resource, position))
             }
             Fact::Started { intact: true } => "started".to_string(),
-            Fact::Started { intact: false } => "started, with files that were spoilt".to_string(),
-            Fact::Died { by_itself: true } => "ends itself".to_string(),
-            Fact::Died { by_itself: false } => "is killed".to_string(),
+            Fact::Started { intact: false } => "started with damaged storage".to_string(),
+            Fact::Died { by_itself: true } => "exited".to_string(),
+            Fact::Died { by_itself: false } => "killed".to_string(),
             Fact::Healed => "all faults have healed".to_string(),
             Fact::Noted { name, fields } => {
                 let process = |id: u64| {
                     self.who(ProcessId(u32::try_from(id).unwrap_or(u32::MAX))).to_string()
                 };
                 let said = self.notes.get(&name).map(|spec| spec.say(fields, process));
-                said.unwrap_or_else(|| format!("notes {fields:?}"))
+                said.unwrap_or_else(|| format!("recorded an unnamed event {fields:?}"))
             }
         }
     }
@@ -151,10 +171,10 @@ impl Words<'_> {
 
 const fn ending(outcome: Outcome) -> &'static str {
     match outcome {
-        Outcome::Served => "is served",
-        Outcome::Refused => "is refused",
-        Outcome::Failed => "fails",
-        Outcome::Unknown => "ends, nobody knows how",
+        Outcome::Served => "succeeded",
+        Outcome::Refused => "was rejected",
+        Outcome::Failed => "failed",
+        Outcome::Unknown => "ended with an unknown outcome",
     }
 }
 

@@ -6,7 +6,7 @@
 
 use super::positions::{Forgotten, Positions};
 use crate::collections::OrdMap;
-use crate::engine::id::EventId;
+use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{ContentHash, Fact, ResourceName, kind};
 use crate::oracle::{Checker, Findings, Property};
@@ -14,14 +14,14 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/applied-survives",
-    meaning: "what one replica has applied at a position is what every other one applies there",
+    meaning: "all replicas apply the same entry at each log position",
     source: "Raft's state machine safety; ZAB's total order",
 };
 
 /// Contents by resource.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AppliedSurvives {
-    shown: OrdMap<ResourceName, Positions<(ContentHash, EventId)>>,
+    shown: OrdMap<ResourceName, Positions<(ContentHash, EventId, ProcessId)>>,
 }
 
 impl Checker for AppliedSurvives {
@@ -34,10 +34,17 @@ impl Checker for AppliedSurvives {
             return;
         };
         let shown = self.shown.entry(resource).or_default();
-        match shown.get_or_insert(position, (content, entry.event)) {
-            Ok((there, event)) if there != content => {
+        match shown.get_or_insert(position, (content, entry.event, entry.by)) {
+            Ok((there, event, first)) if there != content => {
                 let who = findings.process(entry.by);
-                let claim = format!("{who} has other content at {} than another had", position.0);
+                let claim = format!(
+                    "{who} and {} applied different entries at {} of {} (hashes {:#x} and {:#x})",
+                    findings.process(first),
+                    findings.position(resource, position),
+                    findings.resource(resource),
+                    content.0,
+                    there.0
+                );
                 findings.against(&PROPERTY, entry, event, claim);
             }
             Ok(_) => {}

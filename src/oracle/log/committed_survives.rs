@@ -19,7 +19,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/committed-survives",
-    meaning: "an acknowledged entry stands in the log of its term and of every later one",
+    meaning: "an acknowledged entry stays in the log in its own term and in every later term",
     source: "Raft's leader completeness; ZAB's agreement",
 };
 
@@ -105,11 +105,11 @@ impl CommittedSurvives {
         findings: &mut Findings,
     ) {
         let claim = format!(
-            "{} has other content at {} of {} than was acknowledged under term {}",
-            findings.names.process(entry.by),
-            position.0,
-            findings.names.resource(resource),
-            there.term.0
+            "{} has an entry at {} of {} that differs from the one acknowledged in {}",
+            findings.process(entry.by),
+            findings.position(resource, position),
+            findings.resource(resource),
+            findings.term(resource, there.term)
         );
         let events = vec![there.event, entry.event];
         findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
@@ -128,11 +128,12 @@ impl CommittedSurvives {
             return; // one copy of several: what it lost it may fetch again
         }
         let claim = format!(
-            "{}, which serves {}, dropped everything after {}, acknowledged up to {}",
-            findings.names.process(entry.by),
-            findings.names.resource(resource),
-            keep.0,
-            last.0
+            "{}, the leader of {}, truncated its log after {}, but writes up to {} were \
+             acknowledged",
+            findings.process(entry.by),
+            findings.resource(resource),
+            findings.position(resource, keep),
+            findings.position(resource, last)
         );
         let events = vec![event, entry.event];
         findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });

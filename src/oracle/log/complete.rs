@@ -18,7 +18,8 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/complete",
-    meaning: "who applies an entry or begins to lead has every acknowledged entry before it",
+    meaning: "a replica has all earlier acknowledged entries when it applies an entry or becomes \
+              leader",
     source: "ZAB's primary integrity; Raft's leader completeness",
 };
 
@@ -64,16 +65,19 @@ impl Checker for Complete {
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
         if let Fact::Acknowledged { resource, term, position, .. } = *fact {
             let at = self.resources.entry(resource).or_default();
-            at.acknowledged(entry, (term, position), findings);
+            at.acknowledged(entry, resource, (term, position), findings);
         } else if let Fact::Applied { resource, position, .. } = *fact {
-            self.resources.entry(resource).or_default().applied(entry, position, findings);
+            self.resources
+                .entry(resource)
+                .or_default()
+                .applied(entry, resource, position, findings);
         } else if let Fact::Restored { resource, position } = *fact {
             let reached = Reached { position, event: entry.event, whole: true };
             self.resources.entry(resource).or_default().replicas.insert(entry.by, reached);
         } else if let Fact::RoleClaimed { resource, role, term } = *fact
             && matches!(role, Role::Active | Role::Leader)
         {
-            self.resources.entry(resource).or_default().led(entry, term, findings);
+            self.resources.entry(resource).or_default().led(entry, resource, term, findings);
         } else if let Fact::Truncated { resource, position } = *fact
             && let Some(leader) = &mut self.resources.entry(resource).or_default().leader
             && leader.process == entry.by
@@ -88,6 +92,7 @@ impl Resource {
     fn acknowledged(
         &mut self,
         entry: &Stamped,
+        resource: ResourceName,
         (term, position): (Term, Position),
         findings: &mut Findings,
     ) {
@@ -103,29 +108,53 @@ impl Resource {
             && leader.from < position
         {
             let (old, new) = (findings.process(entry.by), findings.process(leader.process));
-            let from = leader.from.0;
-            let claim = format!("{old} acknowledged {}, but {new} leads since {from}", position.0);
+            let from = findings.position(resource, leader.from);
+            let claim = format!(
+                "{old} acknowledged {}, but {new} had already taken over with a log that ends at \
+                 {from}",
+                findings.position(resource, position)
+            );
             findings.against(&PROPERTY, entry, leader.event, claim);
         }
     }
 
-    fn applied(&mut self, entry: &Stamped, position: Position, findings: &mut Findings) {
+    fn applied(
+        &mut self,
+        entry: &Stamped,
+        resource: ResourceName,
+        position: Position,
+        findings: &mut Findings,
+    ) {
         let now = Reached { position, event: entry.event, whole: false };
         let Some(before) = self.replicas.insert(entry.by, now) else { return };
         if position <= before.position {
             if !before.whole {
                 let who = findings.process(entry.by);
-                let claim = format!("{who} applied {} after {}", position.0, before.position.0);
+                let claim = format!(
+                    "{who} applied {} out of order, after {}",
+                    findings.position(resource, position),
+                    findings.position(resource, before.position)
+                );
                 findings.against(&PROPERTY, entry, before.event, claim);
             }
         } else if let Some((missed, event)) = self.acked.first_between(before.position, position) {
             let who = findings.process(entry.by);
-            let claim = format!("{who} applied {} and never {}", position.0, missed.0);
+            let claim = format!(
+                "{who} applied {} but skipped {}, which was acknowledged",
+                findings.position(resource, position),
+                findings.position(resource, missed)
+            );
             findings.against(&PROPERTY, entry, event, claim);
         }
     }
 
-    fn led(&mut self, entry: &Stamped, term: Term, findings: &mut Findings) {
+    fn led(
+        &mut self,
+        entry: &Stamped,
+        resource: ResourceName,
+        term: Term,
+        findings: &mut Findings,
+    ) {
         if self.leader.is_some_and(|leader| term < leader.term) {
             return; // it comes too late, and will be refused
         }
@@ -133,8 +162,10 @@ impl Resource {
         if let Some((last, event)) = self.last.filter(|(last, _)| reached.position < *last) {
             let who = findings.process(entry.by);
             let claim = format!(
-                "{who} begins to lead and has applied up to {}, acknowledged up to {}",
-                reached.position.0, last.0
+                "{who} took over with entries applied up to {}, but writes up to {} were \
+                 acknowledged",
+                findings.position(resource, reached.position),
+                findings.position(resource, last)
             );
             findings.against(&PROPERTY, entry, event, claim);
         }

@@ -13,7 +13,7 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/confirmed-is-durable",
-    meaning: "a copy tells the writer that it has an entry once that is on its disk",
+    meaning: "a replica acknowledges an entry to the writer only after persisting it",
     source: "ZAB's acceptance; QJM's journal()",
 };
 
@@ -36,8 +36,12 @@ impl Checker for ConfirmedIsDurable {
             if (stored.0, stored.1) < (term, position) {
                 let who = findings.process(entry.by);
                 let claim = format!(
-                    "{who} confirmed {} of term {} and had stored {} of term {}",
-                    position.0, term.0, stored.1.0, stored.0.0
+                    "{who} acknowledged {} ({}) to the writer, but had persisted only up to {} \
+                     ({})",
+                    findings.position(resource, position),
+                    findings.term(resource, term),
+                    findings.position(resource, stored.1),
+                    findings.term(resource, stored.0)
                 );
                 findings.against(&PROPERTY, entry, stored.2, claim);
             }

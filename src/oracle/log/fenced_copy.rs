@@ -13,7 +13,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/fenced-copy",
-    meaning: "a copy that stored an entry for one term's writer stores none for an older term's",
+    meaning: "after storing an entry from one term, a replica rejects writers of older terms",
     source: "HDFS-3077, epoch fencing",
 };
 
@@ -34,12 +34,12 @@ impl Checker for FencedCopy {
             return;
         }
         let claim = format!(
-            "{} stored {} of {} for term {} after one for term {}",
-            findings.names.process(entry.by),
-            position.0,
-            findings.names.resource(resource),
-            term.0,
-            newest.0.0
+            "{} stored {} of {} from a writer in {} after storing an entry from {}",
+            findings.process(entry.by),
+            findings.position(resource, position),
+            findings.resource(resource),
+            findings.term(resource, term),
+            findings.term(resource, newest.0)
         );
         let events = vec![newest.1, entry.event];
         findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });

@@ -13,7 +13,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/ids-unique",
-    meaning: "a number that was given to one thing is not given to another",
+    meaning: "an ID is never issued twice",
     source: "ZooKeeper's session ids and sequential nodes",
 };
 
@@ -49,7 +49,7 @@ impl Checker for IdsUnique {
             let same = (one.resource, one.among, one.number);
             if same == (other.resource, other.among, other.number) {
                 let what = findings.resource(one.resource);
-                let claim = format!("{what} gave {:#x} out twice", one.number);
+                let claim = format!("{what} issued the ID {:#x} twice", one.number);
                 let events = vec![one.event, other.event];
                 findings.violated(other.at, PROPERTY.name, Evidence { claim, events });
             }

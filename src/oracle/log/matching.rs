@@ -6,7 +6,7 @@
 
 use super::positions::{Forgotten, Positions};
 use crate::collections::OrdMap;
-use crate::engine::id::EventId;
+use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{ContentHash, Fact, ResourceName, Term, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
@@ -14,7 +14,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/matching",
-    meaning: "under one term one position holds one content, wherever it is stored or applied",
+    meaning: "all replicas store and apply the same entry for a given term and log position",
     source: "Raft's log matching; ZAB's total order",
 };
 
@@ -22,7 +22,7 @@ pub const PROPERTY: Property = Property {
 const TERMS_MAX: usize = 64;
 
 /// One log's contents.
-type Contents = OrdMap<Term, Positions<(ContentHash, EventId)>>;
+type Contents = OrdMap<Term, Positions<(ContentHash, EventId, ProcessId)>>;
 
 /// Contents by resource and term.
 #[derive(Clone, Debug, Default)]
@@ -50,18 +50,22 @@ impl Checker for LogMatching {
             }
             terms.pop_first();
         }
-        let (there, event) =
-            match terms.entry(term).or_default().get_or_insert(position, (content, entry.event)) {
+        let seen = (content, entry.event, entry.by);
+        let (there, event, first) =
+            match terms.entry(term).or_default().get_or_insert(position, seen) {
                 Ok(there) => there,
                 Err(Forgotten) => return findings.gave_up(PROPERTY.name),
             };
         if there != content {
             let claim = format!(
-                "{} holds other content at {} of {}, term {}, than was seen before",
-                findings.names.process(entry.by),
-                position.0,
-                findings.names.resource(resource),
-                term.0
+                "{} has a different entry at {} of {} in {} than {} had (hashes {:#x} and {:#x})",
+                findings.process(entry.by),
+                findings.position(resource, position),
+                findings.resource(resource),
+                findings.term(resource, term),
+                findings.process(first),
+                content.0,
+                there.0
             );
             let events = vec![event, entry.event];
             findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });

@@ -13,7 +13,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/monotone-terms",
-    meaning: "a process that began or held a term never begins or claims an older one",
+    meaning: "a process never starts or claims a term older than one it has already held",
     source: "ZAB's accepted epoch; QJM's last writer epoch; Raft's current term",
 };
 
@@ -38,11 +38,11 @@ impl Checker for MonotoneTerms {
             return;
         }
         let claim = format!(
-            "{} went back from term {} to term {} of {}",
-            findings.names.process(entry.by),
-            newest.0.0,
-            term.0,
-            findings.names.resource(resource)
+            "{} went back from {} to {} of {}",
+            findings.process(entry.by),
+            findings.term(resource, newest.0),
+            findings.term(resource, term),
+            findings.resource(resource)
         );
         let events = vec![newest.1, entry.event];
         findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });

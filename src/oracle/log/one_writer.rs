@@ -13,7 +13,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/one-writer-per-term",
-    meaning: "no two processes begin the same term of a resource",
+    meaning: "at most one process becomes the writer of a log in each term",
     source: "Raft's election safety; QJM's newEpoch",
 };
 
@@ -36,11 +36,11 @@ impl Checker for OneWriter {
         if by != entry.by {
             let name = |id| findings.names.process(id);
             let claim = format!(
-                "term {} of {} was begun by {} and by {}",
-                term.0,
-                findings.names.resource(resource),
+                "{} and {} both became the writer of {} in {}",
                 name(by),
-                name(entry.by)
+                name(entry.by),
+                findings.resource(resource),
+                findings.term(resource, term)
             );
             let events = vec![event, entry.event];
             findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });

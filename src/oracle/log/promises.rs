@@ -13,7 +13,7 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/promises-once",
-    meaning: "a copy promises each term once, and none older than its last",
+    meaning: "each term that a replica promises is higher than the last one it promised",
     source: "ZAB's acceptedEpoch; QJM's last promised epoch; Raft's votedFor",
 };
 
@@ -34,7 +34,12 @@ impl Checker for Promises {
         let before = self.last.insert((entry.by, resource), (term, entry.event));
         if let Some((last, event)) = before.filter(|(last, _)| term <= *last) {
             let who = findings.process(entry.by);
-            let claim = format!("{who} promised term {} after term {}", term.0, last.0);
+            let claim = format!(
+                "{who} promised {} of {} although it had already promised {}",
+                findings.term(resource, term),
+                findings.resource(resource),
+                findings.term(resource, last)
+            );
             findings.against(&PROPERTY, entry, event, claim);
         }
     }

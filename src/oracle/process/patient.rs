@@ -14,7 +14,7 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "process/patient",
-    meaning: "who gives others up for their silence has listened for as long as they may be silent",
+    meaning: "a process declares a peer dead only after monitoring it for the full timeout",
     source: "HDFS-2812, IMPALA-13159",
 };
 
@@ -36,8 +36,8 @@ impl Checker for Patient {
         {
             let listened = SimDuration::from_millis(clock.since(*since).as_millis());
             let claim = format!(
-                "{} gives up somebody who may be silent for {patience} s, and has listened for \
-                 {listened} s",
+                "{} declared a peer dead after monitoring it for only {listened} s (the timeout \
+                 is {patience} s)",
                 findings.process(entry.by)
             );
             findings.against(&PROPERTY, entry, *began, claim);

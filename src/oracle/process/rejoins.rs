@@ -15,7 +15,7 @@ use crate::oracle::{Checker, Findings, Overdue, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "process/rejoins",
-    meaning: "who took part in something that is led, and lives, takes part again after the heal",
+    meaning: "every running member of a group that has a leader rejoins after all faults heal",
     source: "ZOOKEEPER-1732, ZOOKEEPER-2164",
 };
 
@@ -53,7 +53,7 @@ impl Checker for Rejoins {
             .filter_map(|(resource, process, overdue)| Some((resource, process, overdue.at(end)?)));
         for (resource, process, (due, event)) in out {
             let (who, what) = (findings.process(process), findings.resource(resource));
-            let claim = format!("{who} takes no part in {what}, {GRACE} s after all healed");
+            let claim = format!("{who} had not rejoined {what} {GRACE} s after all faults healed");
             findings.late(&PROPERTY, due, event, claim);
         }
     }

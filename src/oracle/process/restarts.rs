@@ -19,7 +19,7 @@ use crate::oracle::{Checker, Findings, GRACE, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "process/restarts",
-    meaning: "a daemon that is started on an intact volume, among others that live, stays up",
+    meaning: "a daemon stays up if it starts with intact storage while its peers are running",
     source: "ZOOKEEPER-1653, ZOOKEEPER-2307",
 };
 
@@ -78,7 +78,10 @@ impl Checker for Restarts {
                 && self.others_live(process, at + SETTLING)
             {
                 let who = findings.process(process);
-                let claim = format!("{who} ended itself {} s after its start", entry.at.since(at));
+                let claim = format!(
+                    "{who} exited {} s after starting, although its storage was intact",
+                    entry.at.since(at)
+                );
                 findings.against(&PROPERTY, entry, event, claim);
             }
             let short = |started: &SimTime| entry.at < *started + SETTLING;

@@ -17,7 +17,8 @@ use crate::oracle::{Checker, Findings, GRACE, Overdue, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "role/belief",
-    meaning: "after the last heal the one active process is the lock holder's, who knows it",
+    meaning: "after all faults heal, at most one node is active and the failover controllers \
+              agree on it",
     source: "HADOOP-10251, HADOOP-8217",
 };
 
@@ -29,6 +30,8 @@ pub(crate) struct Belief {
     ideas: OrdMap<ProcessId, (ProcessId, Option<Role>)>,
     healed: Option<SimTime>,
     wrong: Option<(SimTime, EventId)>,
+    /// The latest inconsistent state, for the violation message.
+    mismatch: String,
 }
 
 impl Belief {
@@ -44,6 +47,24 @@ impl Belief {
         let alone =
             resources.try_fold(first, |last, next| (last != Some(next)).then_some(Some(next)));
         known && held && alone.is_some()
+    }
+
+    /// Lists the active nodes, the lock holders and each controller's view of its node.
+    fn describe(&self, findings: &Findings) -> String {
+        let name = |process: &ProcessId| findings.process(*process);
+        let mut parts: Vec<_> =
+            self.active.iter().map(|(_, node)| format!("{} is active", name(node))).collect();
+        if parts.is_empty() {
+            parts.push("no node is active".to_owned());
+        }
+        parts.extend(
+            self.controllers.iter().map(|holder| format!("{} holds the lock", name(holder))),
+        );
+        for (controller, (node, role)) in &self.ideas {
+            let state = role.map_or("unknown", |role| role.name());
+            parts.push(format!("{} sees {} as {state}", name(controller), name(node)));
+        }
+        parts.join(", ")
     }
 
     const fn overdue(&self) -> Overdue {
@@ -78,8 +99,9 @@ impl Checker for Belief {
         if self.fits() {
             self.finish(entry.at, findings); // it may have come too late
             self.wrong = None;
-        } else if self.wrong.is_none() {
-            self.wrong = Some((entry.at, entry.event));
+        } else {
+            self.wrong.get_or_insert((entry.at, entry.event));
+            self.mismatch = self.describe(findings);
         }
     }
 
@@ -89,8 +111,10 @@ impl Checker for Belief {
 
     fn finish(&mut self, end: SimTime, findings: &mut Findings) {
         if let Some((due, event)) = self.overdue().at(end) {
-            let claim =
-                format!("who is active is not who is held for it, {GRACE} s after all healed");
+            let claim = format!(
+                "HA states were inconsistent {GRACE} s after all faults healed: {}",
+                self.mismatch
+            );
             findings.late(&PROPERTY, due, event, claim);
         }
     }

@@ -14,7 +14,7 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "role/calm",
-    meaning: "five minutes after the last heal, roles change hands twice at most",
+    meaning: "from five minutes after all faults heal, leadership changes at most twice",
     source: "HDFS-3906, HADOOP-9220",
 };
 
@@ -47,7 +47,10 @@ impl Checker for Calm {
         let (changes, first) = (*changes, *first);
         if CHANGES_MAX < changes {
             let what = findings.resource(resource);
-            let claim = format!("{what} has changed hands {changes} times since all settled");
+            let claim = format!(
+                "{what} changed its leader {changes} times more than {SETTLING} s after all \
+                 faults healed"
+            );
             findings.against(&PROPERTY, entry, first, claim);
         }
     }

@@ -17,7 +17,7 @@ use crate::oracle::{Checker, Findings, Overdue, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "role/led-again",
-    meaning: "what was led is led again after the last heal, if all who took part in it live",
+    meaning: "a group has a leader again after all faults heal, if all its members are running",
     source: "HIVE-29720",
 };
 
@@ -60,7 +60,8 @@ impl Checker for LedAgain {
         for (resource, overdue) in self.overdue() {
             let Some((due, event)) = overdue.at(end) else { continue };
             let what = findings.resource(resource);
-            let claim = format!("nobody leads {what}, {GRACE} s after all healed");
+            let claim =
+                format!("{what} had no leader or active node {GRACE} s after all faults healed");
             findings.late(&PROPERTY, due, event, claim);
         }
     }

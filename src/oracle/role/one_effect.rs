@@ -16,7 +16,7 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "role/one-effect",
-    meaning: "who tells a client that a write is safe holds the active or leading role",
+    meaning: "only the active node or leader acknowledges writes to clients",
     source: "HDFS-2693; fencing tokens",
 };
 
@@ -38,7 +38,11 @@ impl Checker for OneEffect {
             && let Some(event) = self.lost.get(&(resource, entry.by)).copied()
         {
             let who = findings.process(entry.by);
-            let claim = format!("{who} acknowledged {} after it gave its role up", position.0);
+            let claim = format!(
+                "{who} acknowledged {} of {} after stepping down",
+                findings.position(resource, position),
+                findings.resource(resource)
+            );
             findings.against(&PROPERTY, entry, event, claim);
         }
     }

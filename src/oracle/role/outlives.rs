@@ -16,7 +16,7 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "role/standby-outlives",
-    meaning: "a standby does not end itself, whatever it cannot reach",
+    meaning: "a standby keeps running when other processes are unreachable",
     source: "HDFS-3891",
 };
 
@@ -39,7 +39,7 @@ impl Checker for Outlives {
             && by_itself
         {
             let who = findings.process(entry.by);
-            findings.against(&PROPERTY, entry, since, format!("{who} ended itself as a standby"));
+            findings.against(&PROPERTY, entry, since, format!("{who} exited while in standby"));
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "audit/acked-writes-survive",
-    meaning: "a write that its client heard acknowledged is found by the audit",
+    meaning: "every acknowledged write can be read back at the end of the run",
     source: "Jepsen's set checker; dfs write semantics",
 };
 
@@ -60,7 +60,8 @@ impl Checker for AckedWrites {
         }
         for (service, (at, events, count)) in lost {
             let service = findings.names.service(service);
-            let claim = format!("{count} acknowledged writes of {service} are gone");
+            let writes = if count == 1 { "write" } else { "writes" };
+            let claim = format!("{service} lost {count} acknowledged {writes}");
             findings.violated(at, PROPERTY.name, Evidence { claim, events });
         }
     }

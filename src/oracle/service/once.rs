@@ -4,7 +4,7 @@
 //! Never here: requests that may be repeated.
 //! Modelled on: Hadoop's `@AtMostOnce` and its retry cache.
 
-use crate::engine::id::EventId;
+use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
 use crate::history::{Fact, Position, ResourceName, SharedLog, kind};
@@ -13,7 +13,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "service/once",
-    meaning: "a request that must not be repeated stands at one place of the log",
+    meaning: "a non-idempotent request is executed at most once",
     source: "Hadoop's @AtMostOnce",
 };
 
@@ -25,6 +25,7 @@ struct Executed {
     position: Position,
     event: EventId,
     at: SimTime,
+    by: ProcessId,
 }
 
 /// All that were executed.
@@ -38,8 +39,8 @@ impl Checker for Once {
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
         let Fact::Executed { resource, position, client, request } = *fact else { return };
-        let (event, at) = (entry.event, entry.at);
-        self.executed.push(Executed { resource, client, request, position, event, at });
+        let (event, at, by) = (entry.event, entry.at, entry.by);
+        self.executed.push(Executed { resource, client, request, position, event, at, by });
     }
 
     fn finish(&mut self, _end: SimTime, findings: &mut Findings) {
@@ -51,8 +52,19 @@ impl Checker for Once {
             if same == (other.resource, other.client, other.request)
                 && one.position != other.position
             {
-                let places = (one.position.0, other.position.0);
-                let claim = format!("one request was carried out at {} and {}", places.0, places.1);
+                let client = match one.client {
+                    0 => String::new(),
+                    id => format!(" of client {id:#x}"),
+                };
+                let claim = format!(
+                    "request {}{client} was executed twice in {}: by {} at {} and by {} at {}",
+                    one.request,
+                    findings.resource(one.resource),
+                    findings.process(one.by),
+                    findings.position(one.resource, one.position),
+                    findings.process(other.by),
+                    findings.position(one.resource, other.position)
+                );
                 let events = vec![one.event, other.event];
                 findings.violated(other.at, PROPERTY.name, Evidence { claim, events });
             }

@@ -15,7 +15,7 @@ use crate::oracle::{Checker, Evidence, Findings, GRACE, Gap, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "service/returns-after-heal",
-    meaning: "a service comes back within the grace that follows the last heal",
+    meaning: "a service recovers within the grace period after all faults heal",
     source: "TigerBeetle's liveness mode; Jepsen's final phase",
 };
 
@@ -116,21 +116,28 @@ impl Checker for Returns {
         let by = healed + GRACE;
         for ((name, _), service) in &self.services {
             let unserved = match service.half_away() {
-                Some(kind) if by <= end => format!("no {kind}"),
-                None if service.returned == [false; 2] => "nothing".to_owned(),
+                Some(kind) if by <= end => format!("no {kind}s"),
+                None if service.returned == [false; 2] => "no requests".to_owned(),
                 Some(_) | None => continue,
             };
             let groups = self.services.keys().filter(|(of, _)| of == name).count();
             let mut name = findings.names.service(*name).to_owned();
             if 1 < groups {
-                name = format!("{name} of {}'s group", findings.names.process(service.client));
+                name =
+                    format!("{name} (in the group of {})", findings.names.process(service.client));
             }
             if end < by {
-                let what = format!("{name}: the run ended before its grace to come back was over");
+                let what = format!(
+                    "{name}: the run ended within the grace period for recovery; increase \
+                     run.horizon"
+                );
                 findings.gaps.push(Gap::Unseen { what });
                 continue;
             }
-            let claim = format!("{name} served {unserved} between {healed} s, healed, and {by} s");
+            let claim = format!(
+                "{name} served {unserved} between {healed} s, when all faults had healed, and \
+                 {by} s"
+            );
             findings.violated(by, PROPERTY.name, Evidence { claim, events: vec![] });
         }
     }

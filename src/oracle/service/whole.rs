@@ -11,7 +11,7 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "service/whole",
-    meaning: "what an operation makes together is there together, or not at all",
+    meaning: "an operation is atomic: either all of its parts are present or none is",
     source: "ACID, atomicity",
 };
 
@@ -23,10 +23,13 @@ impl Checker for Whole {
     const HEARS: &[u16] = &[kind::FOUND];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        let Fact::Found { service, parts, of, .. } = *fact else { return };
+        let Fact::Found { service, op, parts, of } = *fact else { return };
         if parts != 0 && parts < of {
             let service = findings.names.service(service);
-            let claim = format!("an operation of {service} has left {parts} of {of} parts");
+            let claim = format!(
+                "operation {:#x} on {service} is a partial write: {parts} of its {of} parts exist",
+                op.0
+            );
             let events = vec![entry.event];
             findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
         }

@@ -8,18 +8,18 @@
 //! Modelled on: ZooKeeper, sequential consistency: a read sees a prefix of the log.
 
 use crate::collections::{OrdMap, OrdSet};
-use crate::engine::id::EventId;
+use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
 use crate::history::{
     Action, ContentHash, Fact, ObjectName, OpId, Outcome, Position, SharedLog, kind,
 };
-use crate::oracle::{Checker, Evidence, Findings, Property};
+use crate::oracle::{Checker, Evidence, Findings, Notation, Property};
 
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "session/consistent-reads",
-    meaning: "an answer shows its object as it was at the position that the answer tells",
+    meaning: "a read returns the value that the object had at the log position in the response",
     source: "ZooKeeper's sequential consistency",
 };
 
@@ -32,6 +32,7 @@ struct Answer {
     content: ContentHash,
     event: EventId,
     at: SimTime,
+    by: ProcessId,
 }
 
 /// Answers, and what nobody heard of.
@@ -44,6 +45,10 @@ pub(crate) struct ConsistentReads {
 
 /// Content of a deletion: nothing is there.
 const NOTHING: ContentHash = ContentHash(0);
+
+fn describe(content: ContentHash) -> String {
+    if content == NOTHING { "no value".to_owned() } else { format!("value {:#x}", content.0) }
+}
 
 impl Checker for ConsistentReads {
     const HEARS: &[u16] = &[kind::TOUCHED, kind::ANSWERED, kind::ENDED];
@@ -58,8 +63,8 @@ impl Checker for ConsistentReads {
             let Some((object, action, written)) = self.open.remove(&op) else { return };
             let reads = matches!(action, Action::Read | Action::ReadNewest);
             let content = if reads { content } else { written };
-            let (event, at) = (entry.event, entry.at);
-            self.answers.push(Answer { object, position, action, content, event, at });
+            let (event, at, by) = (entry.event, entry.at, entry.by);
+            self.answers.push(Answer { object, position, action, content, event, at, by });
         } else if let Fact::Ended { op, outcome, .. } = *fact
             && let Some((object, _, content)) = self.open.remove(&op)
             && outcome == Outcome::Unknown
@@ -91,7 +96,14 @@ impl Checker for ConsistentReads {
             if is_held || self.unheard.contains(&(answer.object, answer.content)) {
                 continue;
             }
-            let claim = format!("a read at {} shows another state", answer.position.0);
+            let claim = format!(
+                "{} read object {:#x} at {} and got {}; expected {}",
+                findings.process(answer.by),
+                answer.object.0,
+                Notation::response_position(answer.position),
+                describe(answer.content),
+                describe(last.last().map_or(NOTHING, |write| write.content))
+            );
             let written = last.last().map_or(answer.event, |last| last.event);
             let events = vec![written.min(answer.event), written.max(answer.event)];
             findings.violated(answer.at, PROPERTY.name, Evidence { claim, events });

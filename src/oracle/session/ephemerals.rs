@@ -11,7 +11,7 @@ use crate::oracle::{Checker, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "session/ephemerals",
-    meaning: "an object that ends with its owner's session has an owner",
+    meaning: "every ephemeral node belongs to a live session",
     source: "ZooKeeper's ephemeral nodes, ZOOKEEPER-1208",
 };
 
@@ -23,9 +23,12 @@ impl Checker for Ephemerals {
     const HEARS: &[u16] = &[kind::OWNED];
 
     fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        if let Fact::Owned { session, known: false, .. } = *fact {
+        if let Fact::Owned { object, session, known: false, .. } = *fact {
             let who = findings.process(entry.by);
-            let claim = format!("{who} holds an object of session {:#x}, which is over", session.0);
+            let claim = format!(
+                "{who} still has ephemeral node {:#x} of session {:#x}, which has ended",
+                object.0, session.0
+            );
             findings.against(&PROPERTY, entry, entry.event, claim);
         }
     }

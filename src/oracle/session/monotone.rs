@@ -10,12 +10,12 @@ use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{Fact, Position, SessionName, kind};
-use crate::oracle::{Checker, Findings, Property};
+use crate::oracle::{Checker, Findings, Notation, Property};
 
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "session/monotone",
-    meaning: "a session is never answered out of an older state than before",
+    meaning: "a session never sees an older state than it has already seen",
     source: "ZooKeeper's single system image; monotonic reads",
 };
 
@@ -36,7 +36,12 @@ impl Checker for Monotone {
         let last = self.last.insert((entry.by, session), (position, entry.event));
         if let Some((before, event)) = last.filter(|(before, _)| position < *before) {
             let who = findings.process(entry.by);
-            let claim = format!("{who} was answered out of {} after {}", position.0, before.0);
+            let claim = format!(
+                "{who} (session {:#x}) got a response at {} after it had already seen {}",
+                session.0,
+                Notation::response_position(position),
+                Notation::response_position(before)
+            );
             findings.against(&PROPERTY, entry, event, claim);
         }
     }

@@ -63,7 +63,7 @@ impl Injuries {
             if self.set_cut(index, &[*host], world) {
                 happened.struck.push(now);
                 let name = world.host_name(*host).to_string();
-                happened.lines.push((now, (name, "is cut off in its turn".to_string())));
+                happened.lines.push((now, (name, "disconnected".to_string())));
             }
             self.put(now + pause, Action::Turn(index, nth + 1));
         } else if let Kind::Restart { down, pause } = state.fault.kind {
@@ -78,11 +78,11 @@ impl Injuries {
                 world.take_down(process);
                 happened.struck.push(now);
                 self.put(now + down, Action::Turn(index, nth + 1));
-                "is taken down"
+                "stopped for restart"
             } else {
                 world.start(process);
                 self.put(now + pause, Action::Turn(index, nth + 1));
-                if world.can_start(process) { "is started again" } else { "waits for its host" }
+                if world.can_start(process) { "restarted" } else { "restart waiting for the host" }
             };
             happened.lines.push((now, (name, word.to_string())));
         }

@@ -31,6 +31,8 @@ impl Injuries {
     pub(in crate::runner) fn open_errand(&self, world: &World) -> Option<String> {
         let tool = self.calm_after_errands.and(world.on_errand())?;
         let (name, host) = (world.process_name(tool), world.host_name(world.host_of(tool)));
-        Some(format!("{name}, on host {host}, has not ended a command (docs/SCENARIOS.md)"))
+        Some(format!(
+            "an operator command was still running at the end of the run ({name} on host {host})"
+        ))
     }
 }

@@ -69,7 +69,7 @@ impl Trace {
         let who = self.lanes[step.lane].name.clone();
         let what = match step.message {
             Some((kind, from)) => format!("{}.{kind} from {}", step.name, self.lanes[from].name),
-            None => step.label(),
+            None => step.readable_label(),
         };
         TimelineLine { at: step.at, event: step.event, who, what, weight: Weight::Detail }
     }

@@ -6,12 +6,14 @@
 
 mod gather;
 mod led_to;
+mod wait_labels;
 mod wanted;
 
 use crate::collections::OrdSet;
 use crate::engine::id::EventId;
 use crate::engine::time::SimTime;
 
+pub(crate) use wait_labels::wait_label;
 pub use wanted::Wanted;
 
 /// Everything that a viewer needs. A lane is known by its place in `lanes`.
@@ -213,6 +215,16 @@ impl Step {
     pub fn label(&self) -> String {
         let kind = self.message.map_or(String::new(), |(kind, _)| format!(".{kind}"));
         format!("{} {}{kind}", self.kind, self.name).trim_end().to_string()
+    }
+
+    /// Like [`Step::label`], with a readable label in place of a timer's or lock's identifier.
+    pub(crate) fn readable_label(&self) -> String {
+        match (self.kind, self.message) {
+            ("freed", _) => "process teardown".to_owned(),
+            ("work", _) => "processing".to_owned(),
+            (_, Some(_)) => self.label(),
+            (kind, None) => format!("{kind} {}", wait_label(self.name)).trim_end().to_owned(),
+        }
     }
 }
 

@@ -44,7 +44,7 @@ impl Trace {
         let mut part = self.clone();
         part.steps.retain(|step| {
             let here = within(step.at) && lanes.contains(&step.lane) && led(step.event);
-            here && called(&step.label())
+            here && (called(&step.label()) || called(&step.readable_label()))
         });
         part.messages.retain(|message| {
             let Message { from, to, sent, read, .. } = *message;
@@ -73,7 +73,7 @@ impl Trace {
             if places.is_empty() {
                 let names: Vec<_> = self.lanes.iter().map(|lane| lane.name.as_str()).collect();
                 let names = names.join(", ");
-                return Err(format!("no process or role is called {name}; there are {names}"));
+                return Err(format!("unknown process or role {name}; choose from {names}"));
             }
             found.extend(places);
         }

@@ -28,7 +28,8 @@ use crate::oracle::{Checker, Evidence, Findings, Property};
 /// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "service/linearizable",
-    meaning: "operations on an object have one order that explains every answer",
+    meaning: "operations on each object are linearizable: one sequential order explains all \
+              results",
     source: "Herlihy and Wing 1990",
 };
 
@@ -138,13 +139,13 @@ impl Checker for Linearizable {
                 self.calls.entry(object).or_default().push(call);
             }
         }
-        for calls in self.calls.values() {
+        for (object, calls) in &self.calls {
             let calls: Vec<Call> = calls.iter().copied().collect();
             match order(&calls) {
                 Order::Exists => {}
                 Order::Unknown => findings.gave_up(PROPERTY.name),
                 Order::Missing(event) => {
-                    let claim = claim(&calls, event, findings);
+                    let claim = claim(*object, &calls, event, findings);
                     let evidence = Evidence { claim, events: vec![event] };
                     findings.violated(end, PROPERTY.name, evidence);
                 }
@@ -156,18 +157,18 @@ impl Checker for Linearizable {
 /// So many calls are told, the last ones before the answer that nothing explains.
 const TOLD: usize = 8;
 
-fn claim(calls: &[Call], event: EventId, findings: &Findings) -> String {
+fn claim(object: ObjectName, calls: &[Call], event: EventId, findings: &Findings) -> String {
     let told = |call: &Call| {
         let (who, at) = (findings.process(call.by), call.at);
         let nothing = call.content == ContentHash::default();
         let did = match call.action {
-            Action::Read | Action::ReadNewest if nothing => "finds nothing",
-            Action::Read | Action::ReadNewest => "finds it",
-            Action::Write => "writes",
-            Action::Create => "creates",
-            Action::Delete => "deletes",
+            Action::Read | Action::ReadNewest if nothing => "read no value",
+            Action::Read | Action::ReadNewest => &format!("read {:#x}", call.content.0),
+            Action::Write => &format!("wrote {:#x}", call.content.0),
+            Action::Create => &format!("created it with {:#x}", call.content.0),
+            Action::Delete => "deleted it",
         };
-        let unheard = if call.ended == u64::MAX { ", unheard" } else { "" };
+        let unheard = if call.ended == u64::MAX { ", outcome unknown" } else { "" };
         format!("{who} {did} ({at} s{unheard})")
     };
     let Some(stuck) = calls.iter().find(|call| call.event == event) else { unreachable!() };
@@ -176,7 +177,7 @@ fn claim(calls: &[Call], event: EventId, findings: &Findings) -> String {
     let left_out = before.len().saturating_sub(TOLD);
     let told: Vec<String> = before[left_out..].iter().map(|call| told(call)).collect();
     let dots = if left_out == 0 { "" } else { "… " };
-    format!("no order of the calls on an object explains them: {dots}{}", told.join(", "))
+    format!("operations on object {:#x} are not linearizable: {dots}{}", object.0, told.join(", "))
 }
 
 fn order(calls: &[Call]) -> Order {
