@@ -19,7 +19,7 @@ const fn ms(ms: u64) -> SimDuration {
 }
 
 key_table! {
-    /// Limit of one attempt to open a connection; milliseconds.
+    /// Timeout for one connection attempt (milliseconds).
     IPC_CLIENT_CONNECT_TIMEOUT: SimDuration {
         name: "ipc.client.connect.timeout",
         unit: Millis,
@@ -28,7 +28,7 @@ key_table! {
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "hadoop-ipc/connect",
     }
-    /// Repeats after a refused or unreachable attempt to connect.
+    /// Connection retries when the server refuses the connection or is unreachable.
     IPC_CLIENT_CONNECT_MAX_RETRIES: u64 {
         name: "ipc.client.connect.max.retries",
         unit: Plain,
@@ -36,7 +36,7 @@ key_table! {
         sweep: (0, 100),
         mechanism: "hadoop-ipc/connect",
     }
-    /// Fixed sleep before a repeat after a refused attempt; milliseconds.
+    /// Delay before retrying a refused connection (milliseconds).
     IPC_CLIENT_CONNECT_RETRY_INTERVAL: SimDuration {
         name: "ipc.client.connect.retry.interval",
         unit: Millis,
@@ -45,7 +45,7 @@ key_table! {
         sweep: (ms(100), ms(10_000)),
         mechanism: "hadoop-ipc/connect",
     }
-    /// Repeats, without a pause, after an attempt to connect that timed out.
+    /// Connection retries after a connect timeout, with no delay between them.
     IPC_CLIENT_CONNECT_MAX_RETRIES_ON_TIMEOUTS: u64 {
         name: "ipc.client.connect.max.retries.on.timeouts",
         unit: Plain,
@@ -53,7 +53,7 @@ key_table! {
         sweep: (0, 45),
         mechanism: "hadoop-ipc/connect",
     }
-    /// After how long an idle connection is closed; milliseconds.
+    /// Idle time after which a client closes a connection (milliseconds).
     IPC_CLIENT_CONNECTION_MAXIDLETIME: SimDuration {
         name: "ipc.client.connection.maxidletime",
         unit: Millis,
@@ -62,7 +62,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hadoop-ipc/idle",
     }
-    /// Whether the reader of an open call pings when nothing arrives, instead of giving up.
+    /// Whether a client waiting for a response sends pings instead of timing out.
     IPC_CLIENT_PING: bool {
         name: "ipc.client.ping",
         unit: Plain,
@@ -70,7 +70,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hadoop-ipc/call",
     }
-    /// Silence after which the reader of an open call pings; milliseconds.
+    /// Time without a response after which a client sends a ping (milliseconds).
     IPC_PING_INTERVAL: SimDuration {
         name: "ipc.ping.interval",
         unit: Millis,
@@ -79,8 +79,8 @@ key_table! {
         sweep: (ms(5_000), ms(120_000)),
         mechanism: "hadoop-ipc/call",
     }
-    /// Silence after which all calls of a connection fail, checked once a ping interval;
-    /// milliseconds; 0 means never.
+    /// Time without a response after which all calls on a connection fail (milliseconds). Checked
+    /// once per ping interval. 0 disables the timeout.
     IPC_CLIENT_RPC_TIMEOUT_MS: SimDuration {
         name: "ipc.client.rpc-timeout.ms",
         unit: Millis,
@@ -89,7 +89,7 @@ key_table! {
         sweep: (ms(5_000), ms(300_000)),
         mechanism: "hadoop-ipc/call",
     }
-    /// Limit of waiting connections in a server's kernel.
+    /// Maximum number of pending connections in a server's listen queue.
     IPC_SERVER_LISTEN_QUEUE_SIZE: u64 {
         name: "ipc.server.listen.queue.size",
         unit: Plain,
@@ -98,7 +98,7 @@ key_table! {
         sweep: (16, 4_096),
         mechanism: "hadoop-ipc/server",
     }
-    /// The longest call that a server reads; bytes. Only calls to JournalNodes are measured by it.
+    /// Maximum RPC request size (bytes). The model enforces it only on JournalNodes.
     IPC_MAXIMUM_DATA_LENGTH: u64 {
         name: "ipc.maximum.data.length",
         unit: Plain,

@@ -157,7 +157,7 @@ impl Value for bool {
 
 impl Value for &'static str {
     type Out = String;
-    const EXPECTED: &'static str = "a text";
+    const EXPECTED: &'static str = "a string";
     fn is_zero(value: &String) -> bool {
         value.chars().all(|letter| matches!(letter, '0' | '.'))
     }
@@ -203,7 +203,7 @@ impl Value for Millionths {
 
 impl Value for SimDuration {
     type Out = SimDuration;
-    const EXPECTED: &'static str = "a span such as 60s, 500ms or a bare number";
+    const EXPECTED: &'static str = "a duration such as 60s or 500ms, or a number without a unit";
     const UNLIMITED: Option<SimDuration> = Some(SimDuration::MAX);
     fn is_zero(value: &SimDuration) -> bool {
         value.is_zero()
@@ -237,7 +237,7 @@ impl Value for SimDuration {
 pub fn parse_span(text: &str, bare: Option<Unit>) -> Result<SimDuration, String> {
     let text = text.trim();
     if text.starts_with('-') {
-        return Err(format!("expected a span that is not negative, found \"{text}\""));
+        return Err(format!("expected a non-negative duration, found \"{text}\""));
     }
     let split = text.find(|c: char| !(c.is_ascii_digit() || c == '.')).unwrap_or(text.len());
     let (number, unit) = (&text[..split], text[split..].trim());
@@ -254,7 +254,7 @@ pub fn parse_span(text: &str, bare: Option<Unit>) -> Result<SimDuration, String>
             Some(Unit::Secs) => 1_000_000_000,
             Some(Unit::Bytes | Unit::Mebibytes | Unit::Plain) | None => {
                 return Err(format!(
-                    "expected a span with a unit, such as 500ms or 60s, found \"{text}\""
+                    "expected a duration with a unit, such as 500ms or 60s, found \"{text}\""
                 ));
             }
         },
@@ -264,7 +264,7 @@ pub fn parse_span(text: &str, bare: Option<Unit>) -> Result<SimDuration, String>
             ));
         }
     };
-    let wrong = || format!("expected a span such as 500ms or 60s, found \"{text}\"");
+    let wrong = || format!("expected a duration such as 500ms or 60s, found \"{text}\"");
     let (whole, part) = number.split_once('.').unwrap_or((number, ""));
     let mut ns: u64 =
         whole.parse::<u64>().map_err(|_| wrong())?.checked_mul(scale).ok_or_else(wrong)?;

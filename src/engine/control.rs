@@ -247,7 +247,7 @@ impl World {
     ///
     /// [`Ctx::think_time`]: super::Ctx::think_time
     pub fn hurry_users(&mut self, host: HostId, times: u32) {
-        assert!(0 < times, "users go on calling");
+        assert!(0 < times, "the load multiplier must be at least 1");
         self.fault_on(host);
         self.core.hosts[host.index()].demand = times;
     }

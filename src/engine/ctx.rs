@@ -394,7 +394,10 @@ impl<'a> Ctx<'a> {
 
     /// For agents: what a file of another process of this host holds.
     pub fn records_of<R: Record>(&self, process: ProcessId, file: FileName) -> Option<&Log<R>> {
-        assert!(self.core.processes[self.me.index()].agent, "only an agent may read it");
+        assert!(
+            self.core.processes[self.me.index()].agent,
+            "only an agent process may read this state"
+        );
         let state = &self.core.processes[process.index()];
         if state.host == self.host() { state.volume.records(file) } else { None }
     }

@@ -91,7 +91,7 @@ impl<I: Interface> AnySlab for Slab<I> {
 
 #[cold]
 fn mistaken(types: &[(TypeId, &str)], spoken: InterfaceId, expected: &str) -> ! {
-    panic!("the connection speaks {}, not {expected}", types[spoken.index()].1)
+    panic!("the connection uses interface {}, not {expected}", types[spoken.index()].1)
 }
 
 /// The slabs of all interfaces that have been spoken.

@@ -162,7 +162,7 @@ impl Core {
             Some(&Listener { interface, since, .. }) => {
                 assert!(
                     interface == self.conns[at].interface,
-                    "{} speaks {} on port {}, its client {}",
+                    "{} serves interface {} on port {}, but its client uses {}",
                     state.name,
                     self.slabs.name(interface),
                     port.0,

@@ -213,7 +213,7 @@ impl AddAssign for SimDuration {
 impl Sub for SimDuration {
     type Output = SimDuration;
     fn sub(self, other: SimDuration) -> SimDuration {
-        assert!(other <= self, "a span is never negative: {self:?} - {other:?}");
+        assert!(other <= self, "negative duration: {self:?} - {other:?}");
         SimDuration { ns: self.ns - other.ns }
     }
 }

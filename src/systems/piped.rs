@@ -96,12 +96,12 @@ enum Wish {
 }
 
 fn wishes(answer: &str) -> Result<Vec<Wish>, String> {
-    serde_json::from_str(answer).map_err(|error| format!("{error}, in its answer {answer}"))
+    serde_json::from_str(answer).map_err(|error| format!("{error}, in the response {answer}"))
 }
 
 impl Program {
     fn start(command: &[String]) -> Result<Program, String> {
-        let (name, arguments) = command.split_first().ok_or("no program is named")?;
+        let (name, arguments) = command.split_first().ok_or("no program was specified")?;
         let mut command = Command::new(name);
         // Ctrl-C is for us: runs that are under way are finished. The program ends with its input.
         #[cfg(unix)]
@@ -127,26 +127,26 @@ impl Program {
             return Ok(());
         }
         Err(format!(
-            "it is not deterministic; does it read a clock, or draw without a seed?\n  \
-             to the input {line}  it once said {before}\n  and now says {now}"
+            "it is not deterministic; check for clock reads and unseeded random numbers\n  input: \
+             {line}  earlier response: {before}\n  current response: {now}"
         ))
     }
 
     fn ask(&mut self, line: &str) -> Result<String, String> {
         if let Ok(Ok(surplus)) = self.from.try_recv() {
-            return Err(format!("more than one line for one input: {surplus}"));
+            return Err(format!("it wrote more than one line for one input: {surplus}"));
         }
         let sent = self.to.write_all(line.as_bytes()).and_then(|()| self.to.flush());
-        sent.map_err(|error| format!("it does not listen: {error}"))?;
+        sent.map_err(|error| format!("cannot write to its standard input: {error}"))?;
         #[expect(clippy::disallowed_types, reason = "it ends a run, and changes none")]
         let patience = std::time::Duration::from_secs(PATIENCE_S);
         match self.from.recv_timeout(patience) {
             Ok(answer) => answer.map_err(|error| error.to_string()),
             Err(RecvTimeoutError::Disconnected) => {
-                Err("it has ended; expected a line with a list".to_string())
+                Err("it exited without responding; expected one line with a JSON array".to_string())
             }
             Err(RecvTimeoutError::Timeout) => {
-                Err(format!("no answer in {PATIENCE_S} s; does it flush its output?"))
+                Err(format!("no response within {PATIENCE_S} s; check that it flushes its output"))
             }
         }
     }
@@ -203,7 +203,7 @@ where
 
     fn give_up(&self, why: &str, told: &Value) -> ! {
         let program = self.surroundings.command.join(" ");
-        let message = format!("the program `{program}`: {why}\n  it was told: {told}");
+        let message = format!("the program `{program}` failed: {why}\n  last input: {told}");
         std::panic::resume_unwind(Box::new(ProgramFailed(message)))
     }
 
@@ -273,17 +273,17 @@ where
     fn carry_out(&mut self, wish: Wish, ctx: &mut Ctx<'_>) -> Result<(), String> {
         let role = |name: &str| {
             let found = Role::ALL.into_iter().find(|role| role.name() == name);
-            found.ok_or_else(|| format!("there is no role \"{name}\""))
+            found.ok_or_else(|| format!("unknown role \"{name}\""))
         };
         let resource = |name: &str| {
             let found = self.surroundings.resources.get(name).copied();
-            found.ok_or_else(|| format!("there is no resource \"{name}\""))
+            found.ok_or_else(|| format!("unknown resource \"{name}\""))
         };
         match wish {
             Wish::Listen { port } => ctx.listen::<I>(Port(port)),
             Wish::Connect { to, port, conn } => {
                 let peer = self.surroundings.peers.get(&to).copied();
-                let peer = peer.ok_or_else(|| format!("there is no peer \"{to}\""))?;
+                let peer = peer.ok_or_else(|| format!("unknown peer \"{to}\""))?;
                 if let Some(older) = self.conns.insert(conn, ctx.connect::<I>(peer, Port(port))) {
                     ctx.close(older);
                 }
@@ -293,7 +293,7 @@ where
                 if let Some(conn) = self.conns.get(&conn) {
                     ctx.send::<I>(*conn, message);
                 } else if !self.closed.contains(&conn) {
-                    return Err(format!("there never was a connection \"{conn}\""));
+                    return Err(format!("unknown connection \"{conn}\""));
                 }
             }
             Wish::Close { conn } => {
@@ -302,7 +302,7 @@ where
                 }
             }
             Wish::Arm { ms, .. } if TIMER_MS_MAX < ms => {
-                return Err(format!("a timer of {ms} ms; expected at most {TIMER_MS_MAX}"));
+                return Err(format!("a timer of {ms} ms exceeds the limit of {TIMER_MS_MAX} ms"));
             }
             Wish::Arm { timer, ms } => {
                 let known = self.timers.iter().position(|(name, _)| *name == timer);
@@ -339,7 +339,7 @@ where
                 let (position, content) = (Position(position), ContentHash(content));
                 ctx.note(Fact::Acknowledged { resource, term, position, content });
             }
-            Wish::Exit => ctx.exit("its program says so"),
+            Wish::Exit => ctx.exit("the external program requested an exit"),
         }
         Ok(())
     }
@@ -359,7 +359,12 @@ where
             self.spins = if is_spinning { self.spins + 1 } else { 0 };
         }
         if SPINS_MAX <= self.spins {
-            self.give_up(&format!("{SPINS_MAX} timers of 0 ms in a row; wait 1 ms or more"), &told);
+            self.give_up(
+                &format!(
+                    "it set {SPINS_MAX} timers of 0 ms in a row; use a delay of at least 1 ms"
+                ),
+                &told,
+            );
         }
         for wish in wishes {
             if let Err(why) = self.carry_out(wish, ctx) {

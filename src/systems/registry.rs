@@ -167,7 +167,7 @@ pub struct MarkSpec {
 const ENGINE_MARKS: &[MarkSpec] = &[MarkSpec {
     name: DISK_WRITE,
     ends_phase: None,
-    meaning: "a process appends to, overwrites, cuts, renames, removes or replaces a file",
+    meaning: "a process appends to, overwrites, truncates, renames, removes or replaces a file",
 }];
 
 impl MarkSpec {
@@ -183,7 +183,7 @@ pub struct NoteSpec {
     /// `zkfc/fenced` say.
     pub name: &'static str,
     /// What it says. `{0}` is the first field as a number, `{0p}` as a process's name, `{0s}` as
-    /// nanoseconds in seconds, `{0:no|yes}` as one of these words.
+    /// nanoseconds in seconds, `{0:x}` in hexadecimal, `{0:no|yes}` as one of these words.
     pub phrase: &'static str,
     /// Whether a short timeline shows it.
     pub headline: bool,
@@ -206,6 +206,7 @@ impl NoteSpec {
             let value = fields.get(field as usize).copied().unwrap_or_default();
             match inside.get(1..).unwrap_or_default() {
                 "p" => said.push_str(&name(value)),
+                ":x" => said.push_str(&format!("{value:#x}")),
                 "s" => {
                     let unit = if value < 1_000_000_000 { 1 } else { 1_000_000 }; // milliseconds
                     let span = crate::engine::SimDuration::from_nanos(value - value % unit);
@@ -277,7 +278,7 @@ impl CommandSpec {
     /// # Errors
     /// There are some.
     pub fn no_arguments(arguments: &[String]) -> Result<(), String> {
-        let why = || "expected no arguments; `target` says whom it reaches".to_string();
+        let why = || "expected no arguments; use `target` to select the processes".to_string();
         arguments.is_empty().then_some(()).ok_or_else(why)
     }
 }

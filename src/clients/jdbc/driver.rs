@@ -50,7 +50,7 @@ impl Driver {
             };
             let count: u32 = text.parse().map_err(|_| {
                 let unit = if is_postgres { "seconds" } else { "milliseconds" };
-                format!("{name} is a number of {unit}, not \"{text}\"")
+                format!("{name}: expected a number of {unit}, found \"{text}\"")
             })?;
             let span = unit.times(u64::from(count));
             Ok(Some(if span.is_zero() { SimDuration::MAX } else { span }))

@@ -32,7 +32,7 @@ impl DrawnSpan {
 
 impl Value for DrawnSpan {
     type Out = Latency;
-    const EXPECTED: &'static str = "a span such as 4ms, or 4ms + exp(8ms)";
+    const EXPECTED: &'static str = "a duration such as 4ms, or 4ms + exp(8ms)";
 
     fn parse(text: &str, unit: Unit) -> Result<Latency, String> {
         let wrong = |what: &str| format!("expected {what}, found \"{}\"", text.trim());

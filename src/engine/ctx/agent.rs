@@ -25,7 +25,10 @@ impl Ctx<'_> {
 
     /// For agents: kills the process of this host that listens on the port. `false`: nobody does.
     pub fn kill_listener(&mut self, port: Port) -> bool {
-        assert!(self.core.processes[self.me.index()].agent, "only an agent may kill");
+        assert!(
+            self.core.processes[self.me.index()].agent,
+            "only an agent process may kill other processes"
+        );
         let found = self.listener(port);
         if let Some(process) = found {
             self.core.kill_process(process);
@@ -47,7 +50,10 @@ impl Ctx<'_> {
 
     /// For agents: starts a process of this host that is not running.
     pub fn start_process(&mut self, process: ProcessId) {
-        assert!(self.core.processes[self.me.index()].agent, "only an agent may start");
+        assert!(
+            self.core.processes[self.me.index()].agent,
+            "only an agent process may start other processes"
+        );
         let state = &self.core.processes[process.index()];
         if state.host == self.host() && !state.alive {
             self.core.schedule(self.core.now, Event::Start { process });

@@ -54,7 +54,10 @@ impl Ctx<'_> {
     /// part. Who cancels it ends the rounds, and what only watches them (`arm_watch`) may wait for
     /// ever.
     pub fn arm_round(&mut self, span: SimDuration, tag: Tag, with: &[ProcessId]) -> Timer {
-        assert!(self.held.is_none(), "a round ends when its timer is armed, not behind work");
+        assert!(
+            self.held.is_none(),
+            "a periodic timer must be armed before any simulated work in the same step"
+        );
         let Some(due) = self.due_in(span) else { return Timer::NONE };
         Timer(self.core.arm_round((self.me, tag), with, due))
     }
@@ -92,7 +95,10 @@ impl Ctx<'_> {
     /// Asks for pings of this process, if they rest: their timer goes off at once, and what would
     /// have happened until then has happened. `false`: it has.
     pub fn want_pings(&mut self, tag: Tag) -> bool {
-        assert!(self.held.is_none(), "pings are asked for before any work");
+        assert!(
+            self.held.is_none(),
+            "pings must be requested before any simulated work in the same step"
+        );
         self.core.want_pings(self.me, tag)
     }
 

@@ -120,7 +120,10 @@ impl Core {
             .get(slot)
             .filter(|connection| connection.generation == conn.generation && connection.open[side]);
         let Some(connection) = live else { return self.slabs.discard(message) };
-        assert!(connection.interface == message.interface, "a connection speaks one interface");
+        assert!(
+            connection.interface == message.interface,
+            "the message does not belong to the connection's interface"
+        );
         let pair = (self.process_at(conn.end), self.process_at(conn.peer().end));
         self.register(conn, pair, message);
         let (what, tell) = ((message, &self.slabs), (self.now, &mut self.hits));

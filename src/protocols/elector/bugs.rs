@@ -14,8 +14,8 @@ pub const BUGS: [Bug<Rules>; 6] = [
         name: "HADOOP-8212",
         entry: "H38",
         difficulty: Difficulty::F2,
-        meaning: "what an expired ZooKeeper session still had to say is held for the word of the \
-                  next one, and ends the controller",
+        meaning: "a ZKFC handles a callback from an expired ZooKeeper session as if it came from \
+                  the new session, and exits",
         plant: |rules| {
             rules.knows_clients_apart = false;
             rules.outlives_sessions = false;
@@ -25,39 +25,39 @@ pub const BUGS: [Bug<Rules>; 6] = [
         name: "HADOOP-8721",
         entry: "H41",
         difficulty: Difficulty::F1,
-        meaning: "before it fences a host that is gone, a controller tries 45 times to ask its \
-                  NameNode politely",
+        meaning: "a ZKFC retries graceful fencing 45 times against an unreachable host before it \
+                  runs the fencing methods",
         plant: |rules| rules.asks_briefly = false,
     },
     Bug {
         name: "HADOOP-9220",
         entry: "H40",
         difficulty: Difficulty::F1,
-        meaning: "a controller that is told to join the election again meets its own lock, and \
-                  demotes its node",
+        meaning: "a ZKFC that joins the election twice finds its own lock and demotes its NameNode",
         plant: |rules| rules.joins_once = false,
     },
     Bug {
         name: "HADOOP-9459",
         entry: "H39",
         difficulty: Difficulty::F2,
-        meaning: "a controller whose session expires joins the election before its node was ever \
-                  healthy, and leaves a breadcrumb that names nobody",
+        meaning: "after session expiry, a ZKFC joins the election before its NameNode has ever \
+                  been healthy, and writes an empty breadcrumb znode",
         plant: |rules| rules.joins_with_data = false,
     },
     Bug {
         name: "HADOOP-10251",
         entry: "H37",
         difficulty: Difficulty::F2,
-        meaning: "a controller that holds the lock does not notice that somebody else made its \
-                  node a standby",
+        meaning: "the ZKFC that holds the lock does not detect that its NameNode was transitioned \
+                  to standby externally",
         plant: |rules| rules.verifies_role = false,
     },
     Bug {
         name: "HDFS-2949",
         entry: "H42",
         difficulty: Difficulty::F1,
-        meaning: "an operator's command makes a second NameNode active without a look at the first",
+        meaning: "haadmin makes a NameNode active without checking whether another one is already \
+                  active",
         plant: |rules| rules.asks_others = false,
     },
 ];

@@ -185,7 +185,7 @@ impl Election {
                 | Code::OperationTimeout
                 | Code::SessionExpired
                 | Code::Other),
-            ) => self.give_up("create of the lock node failed", code, out),
+            ) => self.give_up("could not create the lock znode", code, out),
         }
     }
 
@@ -213,7 +213,7 @@ impl Election {
                 | Code::OperationTimeout
                 | Code::SessionExpired
                 | Code::Other),
-            ) => self.give_up("exists on the lock node failed", code, out),
+            ) => self.give_up("could not check whether the lock znode exists", code, out),
         }
     }
 
@@ -236,7 +236,7 @@ impl Election {
                 self.close(After::Rejoin { sleep: SimDuration::ZERO }, out);
             }
             SessionEvent::Unexpected => {
-                self.close(After::Fatal("unexpected session state"), out);
+                self.close(After::Fatal("unexpected ZooKeeper session state"), out);
             }
         }
     }

@@ -172,7 +172,7 @@ fn a_lost_create_is_repeated_three_times_and_the_fourth_loss_is_fatal() {
     let effects = feed(&mut elector, [Input::LockCreated(Err(Code::OperationTimeout))]);
     assert_eq!(effects, [Effect::Close]);
     let effects = feed(&mut elector, [Input::Closed]);
-    assert_eq!(effects, [Effect::Fatal("create of the lock node failed"), Effect::Returned]);
+    assert_eq!(effects, [Effect::Fatal("could not create the lock znode"), Effect::Returned]);
 }
 
 #[test]
@@ -349,7 +349,7 @@ fn an_unexpected_session_state_is_fatal() {
     let event = Input::Session(SessionEvent::Unexpected);
     assert_eq!(feed(&mut elector, [event]), [Effect::Close]);
     let effects = feed(&mut elector, [Input::Closed]);
-    assert_eq!(effects, [Effect::Fatal("unexpected session state"), Effect::Returned]);
+    assert_eq!(effects, [Effect::Fatal("unexpected ZooKeeper session state"), Effect::Returned]);
 }
 
 /// HADOOP-9220: after a graceful failover the winner is told to join once more.
@@ -393,7 +393,10 @@ fn a_request_that_failed_with_its_session_does_not_end_the_controller() {
     assert_eq!(out.effects, [Effect::Close]);
     assert_eq!(out.broken, ["model/elector-outlives-its-session"]);
     let effects = feed(&mut elector, [Input::Closed]);
-    assert_eq!(effects, [Effect::Fatal("exists on the lock node failed"), Effect::Returned]);
+    assert_eq!(
+        effects,
+        [Effect::Fatal("could not check whether the lock znode exists"), Effect::Returned]
+    );
 }
 
 /// The lock vanishes while the connection is away: the watch says so, and the look that follows

@@ -14,7 +14,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         name: "HDFS-2634",
         entry: "H12",
         difficulty: Difficulty::F1,
-        meaning: "a standby becomes active without reading what the old active wrote last",
+        meaning: "a standby NameNode becomes active without reading the old active's last edits",
         plant: |rules| {
             rules.promotion = &WITHOUT_CATCH_UP;
             rules.is_fatal = but_what_reads;
@@ -24,16 +24,16 @@ pub const BUGS: [Bug<Rules>; 15] = [
         name: "HDFS-2693",
         entry: "H29",
         difficulty: Difficulty::F1,
-        meaning: "a call that waited for the lock while the role changed is carried out, though \
-                  there is no log to write it to",
+        meaning: "a call that waited for the namesystem lock during a state transition is \
+                  executed although the edit log is closed",
         plant: |rules| rules.checks_role_again = false,
     },
     Bug {
         name: "HDFS-2709",
         entry: "H11",
         difficulty: Difficulty::F2,
-        meaning: "a standby that fails in the middle of a segment begins it again in each round, \
-                  though it has applied a part",
+        meaning: "a standby NameNode that fails partway through a segment keeps replaying it from \
+                  the start, including edits already applied",
         plant: |rules| {
             rules.counts_part_of_a_stream = false;
             rules.ends_at_unfit_edit = false;
@@ -43,46 +43,47 @@ pub const BUGS: [Bug<Rules>; 15] = [
         name: "HDFS-2772",
         entry: "H11",
         difficulty: Difficulty::F2,
-        meaning: "an error in reading the last edits before a promotion is left to a later round, \
-                  which never comes",
+        meaning: "a NameNode ignores a read error in its final catch-up and becomes active \
+                  without the last edits",
         plant: |rules| rules.is_fatal = but_what_reads,
     },
     Bug {
         name: "HDFS-2794",
         entry: "H21",
         difficulty: Difficulty::F2,
-        meaning: "edits are deleted as soon as the active's images cover them, whether or not \
-                  everybody has read them",
+        meaning: "edits are purged once the active NameNode's fsimages cover them, even if a \
+                  standby has not read them",
         plant: |rules| rules.keeps_extra_edits = false,
     },
     Bug {
         name: "HDFS-2812",
         entry: "H30",
         difficulty: Difficulty::F1,
-        meaning: "a new active takes leases to be as old as their edits, and closes files whose \
-                  writers have renewed them all the time",
+        meaning: "a new active NameNode dates leases from their edits and closes files whose \
+                  writers kept renewing them",
         plant: |rules| rules.renews_leases = false,
     },
     Bug {
         name: "HDFS-2874",
         entry: "H20",
         difficulty: Difficulty::F2,
-        meaning: "local edits are written before the shared ones, and may be ahead of them after \
-                  a crash",
+        meaning: "a NameNode writes local edits before shared edits, so the local log can be \
+                  ahead after a crash",
         plant: |rules| rules.shared_first = false,
     },
     Bug {
         name: "HDFS-3891",
         entry: "H11",
         difficulty: Difficulty::F1,
-        meaning: "a standby ends itself when it finds no quorum of journals to read from",
+        meaning: "a standby NameNode exits when it cannot read from a quorum of JournalNodes",
         plant: |rules| rules.outlives_lost_quorum = false,
     },
     Bug {
         name: "HDFS-4591",
         entry: "H34",
         difficulty: Difficulty::F1,
-        meaning: "who calls a standby that saves its image waits for it before he is sent on",
+        meaning: "a call to a checkpointing standby NameNode blocks until the fsimage is saved, \
+                  which delays client failover",
         plant: |rules| {
             rules.checks_role_first = false;
             rules.saves_beside_calls = false;
@@ -92,47 +93,48 @@ pub const BUGS: [Bug<Rules>; 15] = [
         name: "HDFS-4816",
         entry: "H34",
         difficulty: Difficulty::F1,
-        meaning: "a promotion waits until the standby has sent its image to the old active",
+        meaning: "a transition to active waits until the standby has uploaded its fsimage to the \
+                  old active",
         plant: |rules| rules.interrupts = |call| call != LongCall::ImageUpload,
     },
     Bug {
         name: "HDFS-6089",
         entry: "H35",
         difficulty: Difficulty::F1,
-        meaning: "a promotion waits for the old active to answer a request to roll its log, for \
-                  ever if it is suspended",
+        meaning: "a transition to active waits for a pending log roll request, indefinitely if \
+                  the old active is suspended",
         plant: |rules| rules.interrupts = |call| call != LongCall::Roll,
     },
     Bug {
         name: "HDFS-13977",
         entry: "H18",
         difficulty: Difficulty::F1,
-        meaning: "a NameNode without local edits sends all that has piled up in one call, which \
-                  JournalNodes refuse for its length",
+        meaning: "a NameNode without local edits sends its whole backlog in one RPC, which \
+                  JournalNodes reject as too large",
         plant: |rules| rules.quorum_forces_sync = false,
     },
     Bug {
         name: "HDFS-16322",
         entry: "H31",
         difficulty: Difficulty::F1,
-        meaning: "an operation that removes data is carried out again when its client repeats the \
-                  call (upstream: truncate; here: delete)",
+        meaning: "a destructive operation is executed again when the client retries it (upstream: \
+                  truncate; modelled as delete)",
         plant: |rules| rules.deletes_once = false,
     },
     Bug {
         name: "HDFS-16689",
         entry: "H14",
         difficulty: Difficulty::F2,
-        meaning: "with in-progress tailing, a promotion catches up with what a majority of those \
-                  who answered have in memory, which may be nothing",
+        meaning: "with in-progress tailing, a new active catches up only on edits cached by a \
+                  majority of the responding JournalNodes, possibly none",
         plant: |rules| rules.catch_up.in_progress = true,
     },
     Bug {
         name: "HDFS-16689-reverted",
         entry: "H15",
         difficulty: Difficulty::F2,
-        meaning: "the first mend of HDFS-16689: with in-progress tailing, a promotion applies \
-                  edits that only one journal has and recovery may have dropped",
+        meaning: "the first fix for HDFS-16689: with in-progress tailing, a new active applies \
+                  edits that only one JournalNode has and that recovery may have discarded",
         plant: |rules| {
             rules.catch_up = CatchUp { in_progress: true, only_durable: false };
         },

@@ -41,22 +41,24 @@ pub const BUGS: [Bug<Rules>; 14] = [
         name: "HDFS-2824",
         entry: "H22",
         difficulty: Difficulty::F2,
-        meaning: "a segment that was opened and holds nothing yet counts as corrupt, and no new \
-                  writer gets past it",
+        meaning: "an empty in-progress segment is treated as corrupt, which blocks every new \
+                  writer",
         plant: |rules| rules.journals.empty_is_none = false,
     },
     Bug {
         name: "HDFS-3725",
         entry: "H06",
         difficulty: Difficulty::F2,
-        meaning: "a reader believes the first journal that answers, though each may have holes",
+        meaning: "a reader uses only the first JournalNode that responds, although its log may \
+                  have gaps",
         plant: |rules| rules.reader.manifests = 1,
     },
     Bug {
         name: "HDFS-3726",
         entry: "H04",
         difficulty: Difficulty::F2,
-        meaning: "a journal that missed a batch is sent the next ones, and takes them over the gap",
+        meaning: "a JournalNode that missed a batch of edits receives and accepts later batches, \
+                  leaving a gap",
         plant: |rules| {
             rules.writer.disables_lagging = false;
             rules.journals.follows = |_, _| Ok(());
@@ -66,24 +68,24 @@ pub const BUGS: [Bug<Rules>; 14] = [
         name: "HDFS-3797",
         entry: "H03",
         difficulty: Difficulty::F2,
-        meaning: "a batch does not say which segment it belongs to: a journal that missed a roll \
-                  goes on in the old one",
+        meaning: "batches carry no segment ID, so a JournalNode that missed a log roll appends to \
+                  the old segment",
         plant: |rules| rules.journals.follows = in_order,
     },
     Bug {
         name: "HDFS-3799",
         entry: "H05",
         difficulty: Difficulty::F2,
-        meaning: "recovery takes it for impossible that a segment vanishes with the one journal \
-                  that had it",
+        meaning: "recovery does not handle a segment that becomes unavailable with the only \
+                  JournalNode that had it",
         plant: |rules| rules.writer.lets_segments_vanish = false,
     },
     Bug {
         name: "HDFS-3845",
         entry: "H01",
         difficulty: Difficulty::F3,
-        meaning: "recovery ranks an accepted decision above a newer writer's edits, and starting \
-                  a segment does not drop the decision about it",
+        meaning: "recovery prefers an accepted recovery decision to a newer writer's edits, and \
+                  starting a segment does not clear that decision",
         plant: |rules| {
             rules.writer.rank = decisions_first;
             rules.journals.start_forgets_decision = false;
@@ -93,63 +95,62 @@ pub const BUGS: [Bug<Rules>; 14] = [
         name: "HDFS-3863",
         entry: "H07",
         difficulty: Difficulty::Amplifier,
-        meaning: "journals are not told what was committed, so nobody objects to a recovery that \
-                  drops it",
+        meaning: "JournalNodes do not track the committed txid, so they accept a recovery that \
+                  discards committed edits",
         plant: |rules| rules.writer.tells_commits = false,
     },
     Bug {
         name: "HDFS-3884",
         entry: "H08",
         difficulty: Difficulty::F1,
-        meaning: "a journal that is formatted still remembers what the old log had committed, and \
-                  refuses the new one",
+        meaning: "a reformatted JournalNode keeps the old committed txid and rejects the new log",
         plant: |rules| rules.journals.format_forgets = false,
     },
     Bug {
         name: "HDFS-3906",
         entry: "H19",
         difficulty: Difficulty::F1,
-        meaning: "the steps of a recovery may take ten or twenty seconds, however long the segment",
+        meaning: "recovery steps time out after 10 or 20 s, regardless of the segment's size",
         plant: |rules| rules.writer.limits = first_limits,
     },
     Bug {
         name: "HDFS-3914",
         entry: "H02",
         difficulty: Difficulty::F2,
-        meaning: "a journal that accepts a recovery keeps the replaced segment open, and then \
-                  refuses to close it",
+        meaning: "a JournalNode that accepts a recovery keeps the replaced segment open and then \
+                  fails to finalize it",
         plant: |rules| rules.journals.accept_closes_segment = false,
     },
     Bug {
         name: "HDFS-10659",
         entry: "H10",
         difficulty: Difficulty::F2,
-        meaning: "a JournalNode that was installed anew with a copy of VERSION has no directory \
-                  for decisions, and fails every recovery",
+        meaning: "a JournalNode reinstalled with a copied VERSION file has no directory for \
+                  recovery decisions and fails every recovery",
         plant: |rules| rules.journals.makes_paxos_directory = false,
     },
     Bug {
         name: "HDFS-13145",
         entry: "H13",
         difficulty: Difficulty::F1,
-        meaning: "a reader stops at the last commit that journals heard of, though recovery has \
-                  closed the segment behind it",
+        meaning: "a reader stops at the JournalNodes' last known committed txid, although \
+                  recovery finalized the segment at a later one",
         plant: |rules| rules.reader.ends_at_commit = |_, _| true,
     },
     Bug {
         name: "HDFS-16659",
         entry: "H16",
         difficulty: Difficulty::F2,
-        meaning: "a journal that lags answers a reader with no edits instead of saying so, and \
-                  holds back what a majority has",
+        meaning: "a lagging JournalNode returns no edits instead of an error, which hides edits \
+                  stored on a majority",
         plant: |rules| rules.journals.admits_lag = false,
     },
     Bug {
         name: "HDFS-16690",
         entry: "H09",
         difficulty: Difficulty::F2,
-        meaning: "a JournalNode whose disk was wiped formats itself and votes, and has forgotten \
-                  what it promised",
+        meaning: "a JournalNode with a wiped disk formats itself and rejoins the quorum without \
+                  its promised epoch",
         plant: |rules| rules.journals.empty_abstains = false,
     },
 ];

@@ -15,8 +15,8 @@ pub const BUGS: [Bug<Rules>; 4] = [
         name: "GITHUB-2018-10",
         entry: "M01",
         difficulty: Difficulty::F1,
-        meaning: "no commit waits for a copy, any copy is promoted, and a primary that is cut off \
-                  goes on",
+        meaning: "replication is asynchronous, any replica can be promoted, and a partitioned \
+                  primary keeps accepting writes",
         plant: |rules| {
             rules.patience = Some(SimDuration::ZERO);
             rules.fences_itself = false;
@@ -27,24 +27,22 @@ pub const BUGS: [Bug<Rules>; 4] = [
         name: "GITHUB-2012-09",
         entry: "M02",
         difficulty: Difficulty::F1,
-        meaning: "a primary that is slow to answer is taken for dead; the next one, whose cache is \
-                  cold, is too",
+        meaning: "a slow primary is declared dead, and so is its successor, whose cache is cold",
         plant: |rules| rules.health_max = Some(SimDuration::from_millis(2)),
     },
     Bug {
         name: "MYSQL-99370",
         entry: "M03",
         difficulty: Difficulty::F2,
-        meaning: "a primary that died with commits that no copy had keeps them, and copies its \
-                  successor behind them",
+        meaning: "a failed primary keeps its unreplicated commits and replicates from the new \
+                  primary on top of them",
         plant: |rules| rules.compares_histories = false,
     },
     Bug {
         name: "SEMI-SYNC-TIMEOUT",
         entry: "M04",
         difficulty: Difficulty::F2,
-        meaning: "a commit that has waited for its copy for a second waits no more, and nobody is \
-                  told",
+        meaning: "a commit silently stops waiting for its replica after 1 s",
         plant: |rules| rules.patience = Some(SimDuration::from_secs(1)),
     },
 ];

@@ -35,7 +35,10 @@ impl Level {
             "remote_write" => Ok(Level::RemoteWrite),
             "on" | "true" | "yes" | "1" => Ok(Level::On),
             "remote_apply" => Ok(Level::RemoteApply),
-            _ => Err(format!("synchronous_commit: no level {text:?}")),
+            _ => Err(format!(
+                "synchronous_commit: expected off, local, remote_write, on or remote_apply, \
+                     found {text:?}"
+            )),
         }
     }
 }
@@ -75,7 +78,7 @@ impl Wanted {
         if text.is_empty() {
             return Ok(Wanted::NOBODY);
         }
-        let wrong = || format!("synchronous_standby_names: {text:?}");
+        let wrong = || format!("invalid synchronous_standby_names {text:?}");
         let (head, list) = text.trim_end_matches(')').split_once('(').unwrap_or(("1", text));
         let any = head.trim_start().starts_with("ANY");
         let count = head.trim().trim_start_matches("ANY").trim_start_matches("FIRST").trim();
@@ -85,7 +88,7 @@ impl Wanted {
             if name == "*" {
                 return Ok(Wanted { count, any, names: None });
             }
-            names.push(find(name).ok_or_else(|| format!("{}: who is {name}?", wrong()))?);
+            names.push(find(name).ok_or_else(|| format!("{}: unknown server {name}", wrong()))?);
         }
         Ok(Wanted { count, any, names: Some(names) })
     }

@@ -49,23 +49,23 @@ pub const BUGS: [Bug<Rules>; 8] = [
         name: "IMPALA-6793",
         entry: "I07",
         difficulty: Difficulty::F1,
-        meaning: "a catalogd whose last update was a full one does not notice that the \
-                  statestored has restarted, and sends nothing until something changes",
+        meaning: "a catalogd whose last update was a full update misses a statestored restart and \
+                  publishes nothing until metadata changes",
         plant: |rules| rules.notices_restart = false,
     },
     Bug {
         name: "IMPALA-12286",
         entry: "I01",
         difficulty: Difficulty::F2,
-        meaning: "a coordinator that misses the word of a new active catalogd is not told again, \
-                  and goes on asking the dead one",
+        meaning: "a failed notification of a new active catalogd is not retried, so the \
+                  coordinator keeps calling the dead one",
         plant: |rules| rules.tells_again = false,
     },
     Bug {
         name: "IMPALA-12323",
         entry: "I02",
         difficulty: Difficulty::F0,
-        meaning: "a statement with SYNC_DDL waits for the standby catalogd too, which gets no \
+        meaning: "a SYNC_DDL statement also waits for the standby catalogd, which receives no \
                   topic updates",
         plant: |rules| rules.spares_standby = false,
     },
@@ -73,40 +73,39 @@ pub const BUGS: [Bug<Rules>; 8] = [
         name: "IMPALA-12556",
         entry: "I08",
         difficulty: Difficulty::F1,
-        meaning: "two statestoreds that start with statestore_force_active each give way to the \
-                  other, and both hear that it is not active",
+        meaning: "two statestoreds started with statestore_force_active yield to each other, and \
+                  each sees its peer as inactive",
         plant: |rules| rules.pair.forced_compare = false,
     },
     Bug {
         name: "IMPALA-12849",
         entry: "I04",
         difficulty: Difficulty::F1,
-        meaning: "a standby catalogd carries out what a coordinator asks that still holds it for \
-                  the active one",
+        meaning: "a standby catalogd executes requests from a coordinator that still treats it as \
+                  active",
         plant: |rules| rules.standby_refuses = false,
     },
     Bug {
         name: "IMPALA-13134",
         entry: "I03",
         difficulty: Difficulty::F1,
-        meaning: "a statement with SYNC_DDL goes on waiting when its catalogd becomes a standby, \
-                  and never hears that all have its change",
+        meaning: "a SYNC_DDL statement hangs when its catalogd becomes standby",
         plant: |rules| rules.ends_waiting = false,
     },
     Bug {
         name: "IMPALA-13159",
         entry: "I06",
         difficulty: Difficulty::F1,
-        meaning: "the first list of a statestored that has just begun to serve is believed, and \
-                  queries end with daemons that had only not registered yet",
+        meaning: "coordinators trust a new statestored's first membership list and cancel queries \
+                  on daemons that have not registered yet",
         plant: |rules| rules.has_grace = false,
     },
     Bug {
         name: "IMPALA-14227",
         entry: "I05",
         difficulty: Difficulty::F1,
-        meaning: "a catalogd that becomes active with what it knows serves before it has applied \
-                  the Metastore's last events",
+        meaning: "a catalogd that keeps its metadata at failover serves requests before applying \
+                  the latest Metastore events",
         plant: |rules| rules.catches_up = false,
     },
 ];

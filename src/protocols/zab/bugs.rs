@@ -18,23 +18,22 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-335",
         entry: "Z01",
         difficulty: Difficulty::F2,
-        meaning: "a new epoch is one more than that of the last transaction, whatever was promised",
+        meaning: "a leader derives the new epoch from the last zxid and ignores acceptedEpoch",
         plant: |rules| rules.leading.promised = |_, last| last.epoch(),
     },
     Bug {
         name: "ZOOKEEPER-1154",
         entry: "Z02",
         difficulty: Difficulty::F2,
-        meaning: "a leader sends a learner what follows its last transaction, though it does not \
-                  know that one",
+        meaning: "a leader sends a DIFF from a learner's last zxid although that zxid is not in \
+                  the leader's history",
         plant: |rules| rules.sync.remedy = |_, _| Remedy::Diff,
     },
     Bug {
         name: "ZOOKEEPER-1282",
         entry: "Z03",
         difficulty: Difficulty::F3,
-        meaning: "a follower acknowledges NEWLEADER and writes the epoch that it then follows at \
-                  UPTODATE",
+        meaning: "a follower acknowledges NEWLEADER but does not write currentEpoch until UPTODATE",
         plant: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::Log(Part::Committed),
@@ -48,14 +47,15 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-1291",
         entry: "Z04",
         difficulty: Difficulty::F2,
-        meaning: "a leader proposes an epoch before its own file has it, and may propose it again",
+        meaning: "a leader proposes an epoch before persisting it, and may propose the same epoch \
+                  again",
         plant: |rules| rules.leading.may_propose = |_| true,
     },
     Bug {
         name: "ZOOKEEPER-1319",
         entry: "Z05",
         difficulty: Difficulty::F1,
-        meaning: "a server without any history is taken for one that has all of it",
+        meaning: "a server with no history is treated as up to date",
         plant: |rules| {
             rules.sync.level = |learner, leader| learner == leader || learner == Zxid::ZERO;
         },
@@ -64,7 +64,8 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-1514",
         entry: "Z06",
         difficulty: Difficulty::F1,
-        meaning: "a leader that restarts believes followers who have not noticed, and leads nobody",
+        meaning: "a restarted leader accepts stale votes from its former followers and leads \
+                  without any follower",
         plant: |rules| {
             rules.election.believed = |votes, leader, _, (me, _)| {
                 let leads = |state| state == PeerState::Leading;
@@ -77,16 +78,16 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-1732",
         entry: "Z07",
         difficulty: Difficulty::F3,
-        meaning: "followers go on telling the epoch that they voted with, later ones the epoch \
-                  that they joined: who comes back finds no quorum that agrees",
+        meaning: "followers report different epochs depending on when they joined, so a returning \
+                  server finds no matching quorum",
         plant: |rules| rules.election.vote_takes_epoch = false,
     },
     Bug {
         name: "ZOOKEEPER-1805",
         entry: "Z07",
         difficulty: Difficulty::F3,
-        meaning: "votes for an established leader agree only if all of their fields do, round and \
-                  transaction included",
+        meaning: "votes for an established leader match only if all fields match, including \
+                  election round and zxid",
         plant: |rules| {
             rules.election.agree = in_all_fields;
         },
@@ -95,30 +96,31 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-1558",
         entry: "Z09",
         difficulty: Difficulty::F2,
-        meaning: "what a leader-to-be had saved of transactions that never committed is found \
-                  again by a later start",
+        meaning: "a prospective leader saves uncommitted transactions, which reappear after a \
+                  restart",
         plant: |rules| rules.disk.newer = Newer::PassedOver,
     },
     Bug {
         name: "ZOOKEEPER-1489",
         entry: "Z10",
         difficulty: Difficulty::F2,
-        meaning: "a follower whose log was cut goes on writing where it had ended, behind a hole",
+        meaning: "after log truncation, a follower keeps writing at the old offset and leaves a \
+                  gap",
         plant: |rules| rules.disk.reopens = false,
     },
     Bug {
         name: "ZOOKEEPER-2872",
         entry: "Z11",
         difficulty: Difficulty::F2,
-        meaning: "a state that was received is not synced before transactions are logged on top",
+        meaning: "a received snapshot is not synced to disk before later transactions are logged",
         plant: |rules| rules.disk.snapshot_synced = |mode| mode != SyncMode::Snap,
     },
     Bug {
         name: "ZOOKEEPER-3104",
         entry: "Z12",
         difficulty: Difficulty::F2,
-        meaning: "NEWLEADER is queued before the state is read that it is to end: a learner saves \
-                  a state of which it has undone the newest part",
+        meaning: "a leader queues NEWLEADER before reading the state to send, so a learner saves \
+                  a state whose newest changes it has undone",
         plant: |rules| {
             rules.sync.of_leader = &[
                 SyncStep::Plan,
@@ -134,8 +136,8 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-3642",
         entry: "Z13",
         difficulty: Difficulty::F2,
-        meaning: "a state that was received and never saved stays in memory, and the next leader \
-                  sends only what follows it",
+        meaning: "a received snapshot stays in memory without being saved, and the next leader \
+                  sends only later transactions",
         plant: |rules| {
             rules.disk.keep = |ending| match ending {
                 Ending::Syncing(SyncMode::Snap) => Keep::AsIs,
@@ -149,7 +151,8 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-2845",
         entry: "Z14",
         difficulty: Difficulty::F3,
-        meaning: "a server that steps down votes with its tree, though its log is ahead of it",
+        meaning: "a server that steps down votes with the zxid of its data tree, although its log \
+                  is ahead",
         plant: |rules| {
             rules.disk.keep = |ending| match ending {
                 Ending::Syncing(_) => Keep::Clear,
@@ -161,7 +164,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-3911",
         entry: "Z15",
         difficulty: Difficulty::F3,
-        meaning: "a follower acknowledges NEWLEADER before it has logged what it was sent",
+        meaning: "a follower acknowledges NEWLEADER before logging the transactions it received",
         plant: |rules| {
             rules.sync.at_new_leader = &[NewLeaderStep::PersistEpoch, NewLeaderStep::Acknowledge];
         },
@@ -170,8 +173,8 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-4646",
         entry: "Z15",
         difficulty: Difficulty::F3,
-        meaning: "a follower acknowledges NEWLEADER while what it was sent is on its way to the \
-                  disk",
+        meaning: "a follower acknowledges NEWLEADER while the received transactions are still \
+                  being written to disk",
         plant: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::PersistEpoch,
@@ -184,8 +187,8 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-4643",
         entry: "Z16",
         difficulty: Difficulty::F2,
-        meaning: "a follower writes the new epoch before the history that it stands for, and wins \
-                  an election without it",
+        meaning: "a follower writes currentEpoch before that epoch's history, and can win an \
+                  election without the history",
         plant: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::PersistEpoch,
@@ -199,8 +202,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-4685",
         entry: "Z17",
         difficulty: Difficulty::F1,
-        meaning: "the acknowledgement of a transaction overtakes that of NEWLEADER, which the \
-                  leader then does not count",
+        meaning: "a transaction ACK overtakes the NEWLEADER ACK, which the leader then ignores",
         plant: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::Log(Part::All),
@@ -214,8 +216,8 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-4925",
         entry: "Z18",
         difficulty: Difficulty::F3,
-        meaning: "what a follower applied in its sync is missing in what it sends to others as a \
-                  leader",
+        meaning: "transactions that a follower applied during sync are missing from what it later \
+                  sends as leader",
         plant: |rules| {
             rules.sync.remembered = false;
             rules.sync.minds_gaps = false;
@@ -225,120 +227,121 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-4882",
         entry: "Z19",
         difficulty: Difficulty::F2,
-        meaning: "a server whose disk failed for a while keeps in memory what its log lacks, and \
-                  is sent only what follows",
+        meaning: "after a temporary disk failure, a server keeps unlogged transactions in memory \
+                  and receives only later ones",
         plant: |rules| rules.disk.ahead = |_, _| false,
     },
     Bug {
         name: "ZOOKEEPER-3701",
         entry: "Z20",
         difficulty: Difficulty::F2,
-        meaning: "a follower that found no room to cut its log saves nothing more, and says yes \
-                  all the same",
+        meaning: "a follower that cannot truncate its log on a full disk stops persisting \
+                  transactions but still acknowledges them",
         plant: |rules| rules.disk.minds_failed_cut = false,
     },
     Bug {
         name: "ZOOKEEPER-4712",
         entry: "Z21",
         difficulty: Difficulty::F2,
-        meaning: "the log thread of a follower that left its leader lives on, and writes what was \
-                  queued behind what came later",
+        meaning: "a follower's log thread keeps running after it leaves its leader, and writes \
+                  queued transactions after newer ones",
         plant: |rules| rules.disk.log_end = LogEnd::LivesOn,
     },
     Bug {
         name: "ZOOKEEPER-261",
         entry: "Z22",
         difficulty: Difficulty::F2,
-        meaning: "a server that has lost its disk votes as a new one, though db.autocreate is off",
+        meaning: "a server that lost its disk votes as a new server although db.autocreate is off",
         plant: |rules| rules.disk.amnesiac_votes = true,
     },
     Bug {
         name: "ZOOKEEPER-2325",
         entry: "Z23",
         difficulty: Difficulty::F1,
-        meaning: "a server that finds a log and no snapshot takes the log for its whole history",
+        meaning: "a server with a log but no snapshot treats the log as its complete history",
         plant: |rules| rules.disk.trusts_log_alone = true,
     },
     Bug {
         name: "ZOOKEEPER-4837",
         entry: "Z25",
         difficulty: Difficulty::F2,
-        meaning: "a follower whose log was cut loads a snapshot that is newer than the cut",
+        meaning: "after log truncation, a follower loads a snapshot newer than the truncation \
+                  point",
         plant: |rules| rules.disk.newer = Newer::Loaded,
     },
     Bug {
         name: "ZOOKEEPER-3127",
         entry: "Z27",
         difficulty: Difficulty::F1,
-        meaning: "a snapshot is named after a multi of which it holds the first part alone",
+        meaning: "a snapshot is named with the zxid of a multi but contains only its first \
+                  operation",
         plant: |rules| rules.disk.processed_at = Progress::FirstPart,
     },
     Bug {
         name: "ZOOKEEPER-3144",
         entry: "Z27",
         difficulty: Difficulty::F1,
-        meaning: "a snapshot is named after a transaction whose effects it does not hold yet",
+        meaning: "a snapshot is named with the zxid of a transaction that it does not contain yet",
         plant: |rules| rules.disk.processed_at = Progress::Begun,
     },
     Bug {
         name: "ZOOKEEPER-2247",
         entry: "Z28",
         difficulty: Difficulty::F1,
-        meaning: "a server whose log thread has ended keeps its role, and pings as if nothing were \
-                  amiss",
+        meaning: "a server whose log thread has died keeps its role and continues to ping",
         plant: |rules| rules.leading.minds_its_log = false,
     },
     Bug {
         name: "ZOOKEEPER-2930",
         entry: "Z29",
         difficulty: Difficulty::F2,
-        meaning: "votes wait while a server that does not answer is dialled",
+        meaning: "connecting to an unresponsive server blocks the sending of votes",
         plant: |rules| rules.election.dials = Dials::InTurn,
     },
     Bug {
         name: "ZOOKEEPER-2164",
         entry: "Z30",
         difficulty: Difficulty::F1,
-        meaning: "a server is given an address at which it cannot call back one that wants to join",
+        meaning: "a joining server sends an address at which its peer cannot connect back to it",
         plant: |rules| rules.election.dials_back = false,
     },
     Bug {
         name: "ZOOKEEPER-1277",
         entry: "Z31",
         difficulty: Difficulty::F0,
-        meaning: "the counter of transactions (a short one here) runs over into the next epoch, \
-                  which nobody was elected for",
+        meaning: "the zxid counter (shortened in the model) overflows into the next epoch without \
+                  an election",
         plant: |rules| rules.leading.next = runs_over,
     },
     Bug {
         name: "ZOOKEEPER-1653",
         entry: "Z32",
         difficulty: Difficulty::F2,
-        meaning: "a server that died between its history and its epoch never starts again",
+        meaning: "a server that crashes between writing its history and its epoch cannot restart",
         plant: |rules| rules.disk.epoch_found = |file, _, _| file,
     },
     Bug {
         name: "ZOOKEEPER-2307",
         entry: "Z32",
         difficulty: Difficulty::F2,
-        meaning: "a promise that did not reach its file is remembered as if it had, and the next \
-                  start finds an epoch that was never promised",
+        meaning: "a server keeps an acceptedEpoch that it failed to persist, and at restart finds \
+                  an epoch that it never accepted",
         plant: |rules| rules.disk.epoch_after_file = false,
     },
     Bug {
         name: "ZOOKEEPER-2172",
         entry: "Z34",
         difficulty: Difficulty::F2,
-        meaning: "a change of the voters that commits between NEWLEADER and UPTODATE is a plain \
-                  commit to the learner, which serves with the old ones",
+        meaning: "a learner treats a reconfig committed between NEWLEADER and UPTODATE as an \
+                  ordinary commit and keeps the old voters",
         plant: |rules| rules.sync.activates = |_| false,
     },
     Bug {
         name: "ZOOKEEPER-962",
         entry: "Z35",
         difficulty: Difficulty::F1,
-        meaning: "a transaction that commits between the reading of the log and the first packet \
-                  that is forwarded reaches a learner in neither",
+        meaning: "a learner misses a transaction that commits after the leader reads its log but \
+                  before forwarding starts",
         plant: |rules| {
             rules.sync.minds_gaps = false;
             rules.sync.of_leader = &[
@@ -354,8 +357,8 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "CVE-2023-44981",
         entry: "Z36",
         difficulty: Difficulty::F1,
-        meaning: "a principal that names no host is not held against the members' hosts, and a \
-                  stranger that has one is let in",
+        meaning: "a principal without a host name is not checked against the members' hosts, so a \
+                  non-member can join",
         plant: |rules| {
             rules.authorized = |who, hosts| who == Principal::Bare || is_of_a_member(who, hosts);
         },
@@ -364,8 +367,8 @@ pub const BUGS: [Bug<Rules>; 37] = [
         name: "ZOOKEEPER-5094",
         entry: "9.3/15",
         difficulty: Difficulty::F2,
-        meaning: "what a follower applied after its log was cut stays in memory when the sync \
-                  breaks off, and no disk has it",
+        meaning: "transactions that a follower applied after log truncation remain only in memory \
+                  if the sync is interrupted",
         plant: |rules| {
             // Every release has this gap. Without it no COMMIT comes between TRUNC and NEWLEADER.
             rules.sync.of_leader = &[

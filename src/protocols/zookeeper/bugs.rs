@@ -27,14 +27,14 @@ pub const BUGS: [Bug<SessionRules>; 2] = [
         name: "ZOOKEEPER-1208",
         entry: "Z24",
         difficulty: Difficulty::F1,
-        meaning: "a session may create a node while its end is under way: the node outlives it",
+        meaning: "a closing session can create an ephemeral znode, which then outlives the session",
         plant: |rules| rules.closing_is_marked = false,
     },
     Bug {
         name: "ZOOKEEPER-2926",
         entry: "Z26",
         difficulty: Difficulty::F2,
-        meaning: "a leader enters a session into its tree before the session has committed",
+        meaning: "a leader adds a session to its data tree before the session is committed",
         plant: |rules| rules.enters_at_commit = false,
     },
 ];

@@ -15,7 +15,7 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// How long a resolver may keep a record; seconds.
+    /// Time for which a resolver may cache a record (seconds).
     TTL: SimDuration {
         name: "TTL",
         unit: Secs,
@@ -23,7 +23,7 @@ key_table! {
         sweep: (s(0), s(300)),
         mechanism: "dns/record",
     }
-    /// From one health check to the next; seconds.
+    /// Interval between health checks (seconds).
     REQUEST_INTERVAL: SimDuration {
         name: "RequestInterval",
         unit: Secs,
@@ -32,7 +32,7 @@ key_table! {
         sweep: (s(10), s(30)),
         mechanism: "dns/checks",
     }
-    /// Checks in a row after which a server's state changes.
+    /// Consecutive check results needed to change a server's health state.
     FAILURE_THRESHOLD: u64 {
         name: "FailureThreshold",
         unit: Plain,

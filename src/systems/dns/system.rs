@@ -22,21 +22,27 @@ const ROLES: [RoleSpec; 1] = [RoleSpec {
     family: "dns",
     client: None,
     grouped: false,
-    meaning: "a name server that gives clients the address of the first healthy Metastore",
+    meaning: "DNS server that returns the address of the first healthy Metastore",
     build: name_server,
 }];
 
 /// Its checks of a server have failed.
-pub const UNHEALTHY: NoteSpec =
-    NoteSpec { name: "dns/unhealthy", phrase: "names {0p} no longer", headline: true };
+pub const UNHEALTHY: NoteSpec = NoteSpec {
+    name: "dns/unhealthy",
+    phrase: "marked {0p} unhealthy (DNS health check failed)",
+    headline: true,
+};
 /// They succeed again.
-pub const HEALTHY: NoteSpec =
-    NoteSpec { name: "dns/healthy", phrase: "may name {0p} again", headline: true };
+pub const HEALTHY: NoteSpec = NoteSpec {
+    name: "dns/healthy",
+    phrase: "marked {0p} healthy (DNS health check passed)",
+    headline: true,
+};
 
 pub(super) const NAME_MOVED: MarkSpec = MarkSpec {
     name: "dns/name-moved",
     ends_phase: Some("name failover"),
-    meaning: "a name server names another server from now on",
+    meaning: "a DNS server switches its record to another server",
 };
 
 /// DNS.
@@ -47,7 +53,7 @@ pub const SYSTEM: System = System {
     interfaces: &[&[InterfaceSpec {
         name: "DNS",
         kinds: &resolver::KINDS,
-        meaning: "a name server and whoever looks a name up",
+        meaning: "between a resolver and a DNS server",
     }]],
     sections: &[KeySection {
         name: "dns",
@@ -76,7 +82,7 @@ pub const SYSTEM: System = System {
 fn name_server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let mut servers = build.population.of_role(METASTORE).map(|one| one.process).peekable();
     if servers.peek().is_none() {
-        return Err("no Metastore to name".to_owned());
+        return Err("it requires a Metastore; add one to the scenario".to_owned());
     }
     Ok(Box::new(NameServer::<ThriftHiveMetastore>::new(&placed.config, HMS_PORT, servers)))
 }

@@ -54,7 +54,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: Some(ASKED),
         grouped: true,
-        meaning: "a process whose threads share a FileSystem, or that makes one for each call",
+        meaning: "HDFS client; its threads share one FileSystem or create one per call",
         build: client,
     },
     RoleSpec {
@@ -64,7 +64,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "a name by which clients call a NameNode, of this site or of another one day",
+        meaning: "DNS name for a NameNode; can be redirected to another site",
         build: |_, _| Ok(Box::new(Address)),
     },
     RoleSpec {
@@ -74,7 +74,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "a job that copies another nameservice to its own, now and then",
+        meaning: "DistCp job that periodically copies another nameservice to its own",
         build: distcp,
     },
     RoleSpec {
@@ -84,7 +84,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "a schedule that takes snapshots of its nameservice and forgets the oldest",
+        meaning: "job that takes periodic snapshots of its nameservice and deletes the oldest",
         build: snapshot_policy,
     },
 ];
@@ -103,7 +103,7 @@ pub const SERVICES: [ServiceSpec; 6] = [
         operations: &["write file"],
         writes: true,
         last_phase: "client retry",
-        meaning: "files with data, acknowledged when they are closed, read back by the audit",
+        meaning: "file writes, acknowledged at close and read back by the data-loss audit",
     },
     ServiceSpec {
         name: FILE_READ,
@@ -112,7 +112,7 @@ pub const SERVICES: [ServiceSpec; 6] = [
         operations: &["read file"],
         writes: false,
         last_phase: "client retry",
-        meaning: "files that each client has written before, read from whoever has their blocks",
+        meaning: "reads from DataNodes of files that the client wrote earlier",
     },
     ServiceSpec {
         name: WRITE,
@@ -121,7 +121,7 @@ pub const SERVICES: [ServiceSpec; 6] = [
         operations: &["mkdirs", "create"],
         writes: true,
         last_phase: "client retry",
-        meaning: "changes of the namespace, acknowledged when their edits are durable",
+        meaning: "namespace changes, acknowledged when their edits are durable",
     },
     ServiceSpec {
         name: READ,
@@ -130,7 +130,7 @@ pub const SERVICES: [ServiceSpec; 6] = [
         operations: &["getFileInfo"],
         writes: false,
         last_phase: "client retry",
-        meaning: "reads of the namespace of whoever holds itself active, perhaps stale",
+        meaning: "namespace reads from a NameNode that considers itself active; may be stale",
     },
     ServiceSpec {
         name: FIRST_WRITE,
@@ -139,7 +139,7 @@ pub const SERVICES: [ServiceSpec; 6] = [
         operations: &["mkdirs", "create"],
         writes: true,
         last_phase: "client retry",
-        meaning: "writes of clients that are measured apart from the others: new ones, say",
+        meaning: "namespace changes by separately measured clients, such as newly started ones",
     },
     ServiceSpec {
         name: SHARED,
@@ -148,7 +148,8 @@ pub const SERVICES: [ServiceSpec; 6] = [
         operations: &["create", "getFileInfo"],
         writes: false,
         last_phase: "client retry",
-        meaning: "files that all clients make, remove and read, for the checkers of answers",
+        meaning: "creates, deletes and reads of files shared by all clients, for consistency \
+                  checks",
     },
 ];
 
@@ -156,14 +157,16 @@ pub const SERVICES: [ServiceSpec; 6] = [
 pub const COMMANDS: [CommandSpec; 5] = [
     CommandSpec {
         name: "hdfs-dfs-setrep",
-        meaning: "COPIES; so many are all files with data to have that clients have written so far",
+        meaning: "REPLICAS: sets the replication factor of all data files that clients have \
+                  written",
         aimed: false,
         tried: (DATANODE, &["1", "2"]),
         give: setrep,
     },
     CommandSpec {
         name: "hdfs-delete-written",
-        meaning: "a job's mistake: all files with data that clients have written are deleted",
+        meaning: "deletes all data files that clients have written, bypassing the trash (a faulty \
+                  job)",
         aimed: true,
         tried: (CLIENT, &[]),
         give: |world, population, arguments| {
@@ -173,7 +176,8 @@ pub const COMMANDS: [CommandSpec; 5] = [
     },
     CommandSpec {
         name: "hdfs-dfs-rm-written",
-        meaning: "somebody removes them by hand: they go to the trash, if there is one",
+        meaning: "runs `hdfs dfs -rm` on all data files that clients have written; uses the trash \
+                  if enabled",
         aimed: true,
         tried: (CLIENT, &[]),
         give: |world, population, arguments| {
@@ -183,8 +187,8 @@ pub const COMMANDS: [CommandSpec; 5] = [
     },
     CommandSpec {
         name: "hdfs-restore-written",
-        meaning: "what is missing of them is taken out of the trash, or else of the newest \
-                  snapshot that has it",
+        meaning: "restores missing client files from the trash, or else from the newest snapshot \
+                  that contains them",
         aimed: true,
         tried: (CLIENT, &[]),
         give: |world, population, arguments| {
@@ -194,8 +198,8 @@ pub const COMMANDS: [CommandSpec; 5] = [
     },
     CommandSpec {
         name: "distcp-run",
-        meaning: "each job compares everything, both ways if there is one for each, and copies \
-                  what its target lacks",
+        meaning: "runs every DistCp job now, in each configured direction; compares all files and \
+                  copies those missing from the target",
         aimed: true,
         tried: (DISTCP, &[]),
         give: |world, population, arguments| {
@@ -215,7 +219,7 @@ pub const COMMANDS: [CommandSpec; 5] = [
 pub const NOTES: [NoteSpec; 10] = [
     NoteSpec {
         name: "hdfs-client/audit-ended",
-        phrase: "audit: {0} writes looked for, {1} absent, {2} not read",
+        phrase: "audit finished: {0} writes checked, {1} missing, {2} unreadable",
         headline: false,
     },
     distcp::COPIED,
@@ -238,7 +242,7 @@ fn setrep(
         [copies] => copies.parse().ok().filter(|copies| *copies != 0),
         _ => None,
     };
-    let copies = copies.ok_or("expected a number of copies from 1 to 255")?;
+    let copies = copies.ok_or("expected a replication factor from 1 to 255")?;
     Ok(tell(world, population, ClientCommand::SetReplication(copies)))
 }
 
@@ -307,7 +311,7 @@ fn distcp(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let source = Some(source.as_str());
     if population.of_group(NAMENODE, source).next().is_none() || source == group {
         let key = distcp::HADR_DISTCP_SOURCE.name;
-        return Err(format!("{key} names no other nameservice"));
+        return Err(format!("{key} must name another nameservice"));
     }
     let streams = StreamOptions::read(&placed.config.clone().scoped(group, None));
     let hdfs = DfsClient::new(client(group), streams).with_source(client(source));
@@ -318,7 +322,7 @@ fn snapshot_policy(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pro
     let group = placed.group.as_deref();
     let namenodes = namenodes(build.population, group);
     if namenodes.is_empty() {
-        return Err("no NameNode to call".to_owned());
+        return Err("it requires a NameNode; add one to the scenario".to_owned());
     }
     let config = placed.config.clone().scoped(group, None);
     let streams = StreamOptions::read(&config);
@@ -335,23 +339,25 @@ fn dual_ingest(
     let namenodes = namenodes(build.population, Some(other));
     if namenodes.is_empty() || placed.group.as_deref() == Some(other) {
         let key = dual_ingest::HADR_DUAL_INGEST_OTHER.name;
-        return Err(format!("{key} names no other nameservice"));
+        return Err(format!("{key} must name another nameservice"));
     }
     let conflicts = placed.config.get(dual_ingest::HADR_DUAL_INGEST_CONFLICTS);
     let conflicts = Conflicts::named(&conflicts).ok_or_else(|| {
         let key = dual_ingest::HADR_DUAL_INGEST_CONFLICTS.name;
-        format!("{key} is own-paths, last-writer-wins or reject")
+        format!("{key} must be own-paths, last-writer-wins or reject")
     })?;
     let options = ClientOptions::new(&placed.config.clone().scoped(Some(other), None), namenodes);
     Ok((options, DualIngest::new(conflicts, service, build.resource(NAMES))))
 }
 
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let load = placed.load.as_ref().ok_or("an hdfs-client has a load")?;
-    let spec = SERVICES
-        .iter()
-        .find(|spec| spec.name == load.service)
-        .ok_or_else(|| format!("an hdfs-client does not call {}", load.service))?;
+    let load = placed.load.as_ref().ok_or("an hdfs-client requires a load")?;
+    let spec = SERVICES.iter().find(|spec| spec.name == load.service).ok_or_else(|| {
+        format!(
+            "an hdfs-client does not support the service {}; see `hadr list services`",
+            load.service
+        )
+    })?;
     let group = placed.group.as_deref();
     let mut namenodes = namenodes(build.population, group);
     let only = placed.config.get(keys::HADR_CLIENT_NAMENODE);
@@ -360,7 +366,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         namenodes.retain(|one| Some(one.process) == only);
     }
     if namenodes.is_empty() {
-        return Err("no NameNode to call".to_owned());
+        return Err("it requires a NameNode; add one to the scenario".to_owned());
     }
     let config = placed.config.clone().scoped(group, None);
     let options = ClientOptions::new(&config, namenodes).with_planted(|name| build.planted(name));

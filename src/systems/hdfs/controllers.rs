@@ -43,7 +43,7 @@ pub const ROLES: [RoleSpec; 3] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "ZooKeeper failover controller: watches the NameNode of its host",
+        meaning: "ZooKeeper failover controller (ZKFC); monitors the NameNode on its host",
         build: zkfc,
     },
     RoleSpec {
@@ -53,7 +53,7 @@ pub const ROLES: [RoleSpec; 3] = [
         family: "hadoop",
         client: None,
         grouped: false,
-        meaning: "ssh daemon of a NameNode's host, through which sshfence kills",
+        meaning: "SSH daemon on a NameNode host, used by sshfence",
         build: sshd,
     },
     RoleSpec {
@@ -63,7 +63,7 @@ pub const ROLES: [RoleSpec; 3] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "the operator's tool for changing who is active",
+        meaning: "`hdfs haadmin`, the operator's tool for manual failover",
         build: haadmin,
     },
 ];
@@ -73,12 +73,12 @@ pub const INTERFACES: [InterfaceSpec; 2] = [
     InterfaceSpec {
         name: "Ssh",
         kinds: &["login", "logged-in", "auth-failed", "fuser", "nc", "exit-status"],
-        meaning: "whoever fences and the sshd of a NameNode's host",
+        meaning: "between a fencer and the sshd on a NameNode host",
     },
     InterfaceSpec {
         name: "HaAdminConsole",
         kinds: &["-failover", "-transitionToActive", "-transitionToStandby"],
-        meaning: "an operator and a terminal",
+        meaning: "between an operator and haadmin",
     },
 ];
 
@@ -97,30 +97,30 @@ const FORMAT_ZK: &str = "zkfc-format-zk";
 pub const SIZES: [SizeSpec; 1] = [SizeSpec {
     name: FORMAT_ZK,
     default: 1,
-    meaning: "whether `hdfs zkfc -formatZK` was run before the first start of a controller: 0 or 1",
+    meaning: "1 if `hdfs zkfc -formatZK` was run before the first ZKFC started, otherwise 0",
 }];
 
 /// What operators can command.
 pub const COMMANDS: [CommandSpec; 4] = [
     CommandSpec {
         name: "haadmin-failover",
-        meaning: "[-forcefence] [-forceactive] [FROM TO]; without names, from whoever is active \
-                  to the first standby",
+        meaning: "[-forcefence] [-forceactive] [FROM TO]: fails over, by default from the active \
+                  NameNode to the first standby",
         aimed: false,
         tried: ("namenode", &[""]),
         give: failover,
     },
     CommandSpec {
         name: "haadmin-transition-to-active",
-        meaning: "[-forceactive] [-forcemanual] [NAMENODE]; without a name, the first standby if \
-                  none is active",
+        meaning: "[-forceactive] [-forcemanual] [NAMENODE]: makes a NameNode active, by default \
+                  the first standby if none is active",
         aimed: false,
         tried: ("namenode", &["-forcemanual {}"]),
         give: transition_to_active,
     },
     CommandSpec {
         name: "haadmin-transition-to-standby",
-        meaning: "[-forcemanual] NAMENODE",
+        meaning: "[-forcemanual] NAMENODE: makes a NameNode standby",
         aimed: false,
         tried: ("namenode", &["-forcemanual {}"]),
         give: |world, population, arguments| {
@@ -131,7 +131,7 @@ pub const COMMANDS: [CommandSpec; 4] = [
     },
     CommandSpec {
         name: "haadmin-transition-to-observer",
-        meaning: "[-forcemanual] NAMENODE",
+        meaning: "[-forcemanual] NAMENODE: makes a NameNode an observer",
         aimed: false,
         tried: ("namenode", &[]),
         give: |world, population, arguments| {
@@ -211,15 +211,16 @@ fn targets(build: &Build<'_>, group: Option<&str>) -> Result<Vec<HaTarget>, Stri
 /// `ha.zookeeper.quorum` of a controller.
 fn quorum(population: &Population, placed: &Placed) -> Result<Vec<(ProcessId, Port)>, String> {
     let key = keys::HADR_ZKFC_SERVERS;
-    let named =
-        |name| population.named(name).ok_or_else(|| format!("{}: {name} is no process", key.name));
+    let named = |name| {
+        population.named(name).ok_or_else(|| format!("{}: unknown process {name}", key.name))
+    };
     let list = placed.config.get(key);
     let servers = match list.is_empty() {
         true => population.serving(ZOOKEEPER, placed.group.as_deref()),
         false => list.split(',').map(str::trim).map(named).collect::<Result<_, _>>()?,
     };
     if servers.is_empty() {
-        return Err("no ZooKeeper server to call".to_string());
+        return Err("it requires a ZooKeeper server; add one to the scenario".to_string());
     }
     Ok(servers.iter().map(|server| (server.process, CLIENT_PORT)).collect())
 }
@@ -229,7 +230,7 @@ fn zkfc(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
     let nodes = targets(build, group)?;
     let namenodes: Vec<&Placed> = build.population.of_group(NAMENODE, group).collect();
     let me = namenodes.iter().position(|namenode| namenode.host == placed.host);
-    let me = me.ok_or("it stands beside no NameNode of its nameservice")?;
+    let me = me.ok_or("a ZKFC must run on the same host as a NameNode of its nameservice")?;
     let zookeeper = quorum(build.population, placed)?;
     let nameservice = group.unwrap_or_default();
     let config = placed.config.clone().scoped(group, Some(&namenodes[me].name));
@@ -301,7 +302,9 @@ impl<'a> Line<'a> {
         let (flags, names): (Vec<&str>, Vec<&str>) =
             arguments.iter().map(String::as_str).partition(|word| word.starts_with('-'));
         match flags.iter().find(|flag| !allowed.contains(flag)) {
-            Some(flag) => Err(format!("unknown option {flag}; it may be {}", allowed.join(", "))),
+            Some(flag) => {
+                Err(format!("unknown option {flag}; expected one of {}", allowed.join(", ")))
+            }
             None => Ok(Line { flags, names }),
         }
     }
@@ -318,7 +321,7 @@ const FORCE_MANUAL: &str = "-forcemanual";
 /// The tool of a NameNode's nameservice, and the NameNode's number there.
 fn tool_of(population: &Population, name: &str) -> Result<(ProcessId, usize), String> {
     let namenode = population.named(name).filter(|placed| placed.role == NAMENODE);
-    let namenode = namenode.ok_or_else(|| format!("{name} is no NameNode"))?;
+    let namenode = namenode.ok_or_else(|| format!("{name} is not a NameNode"))?;
     let group = namenode.group.as_deref();
     let tool = population.of_group(HAADMIN, group).next();
     let tool = tool.ok_or_else(|| format!("the nameservice of {name} has no haadmin"))?;
@@ -329,9 +332,11 @@ fn tool_of(population: &Population, name: &str) -> Result<(ProcessId, usize), St
 
 fn only_tool(population: &Population) -> Result<ProcessId, String> {
     let mut tools = population.of_role(HAADMIN);
-    let tool = tools.next().ok_or("no nameservice has several NameNodes")?;
+    let tool = tools.next().ok_or("haadmin requires a nameservice with at least two NameNodes")?;
     match tools.next() {
-        Some(_) => Err("several nameservices: name the NameNodes".to_string()),
+        Some(_) => {
+            Err("the scenario has several nameservices; specify the NameNodes by name".to_string())
+        }
         None => Ok(tool.process),
     }
 }
@@ -349,7 +354,7 @@ fn failover(
             let ((tool, from), (of_to, to)) =
                 (tool_of(population, from)?, tool_of(population, to)?);
             if tool != of_to {
-                return Err("the two NameNodes are of two nameservices".to_string());
+                return Err("the two NameNodes belong to different nameservices".to_string());
             }
             (tool, Some((from, to)))
         }
@@ -360,7 +365,9 @@ fn failover(
         config.get(keys::DFS_HA_AUTOMATIC_FAILOVER_ENABLED)
     };
     if !line.flags.is_empty() && population.of_process(tool).is_some_and(is_automatic) {
-        return Err("with automatic failover haadmin refuses these options".to_string());
+        return Err(
+            "haadmin does not accept these options when automatic failover is enabled".to_string()
+        );
     }
     let command = HaAdminCommand::Failover { between, force_fence, force_active };
     Ok(world.command::<HaAdminConsole>(tool, command))
@@ -445,9 +452,11 @@ mod tests {
             let words: Vec<String> = words.iter().map(|word| (*word).to_string()).collect();
             failover(&mut world, &population, &words).expect_err("it is wrong")
         };
-        assert!(given(&["-forceful"]).starts_with("unknown option -forceful; it may be -force"));
+        assert!(
+            given(&["-forceful"]).starts_with("unknown option -forceful; expected one of -force")
+        );
         assert_eq!(given(&["nn1"]), "expected two NameNodes or none");
         assert_eq!(given(&["nn1", "jn1"]), "the nameservice of nn1 has no haadmin");
-        assert_eq!(given(&[]), "no nameservice has several NameNodes");
+        assert_eq!(given(&[]), "haadmin requires a nameservice with at least two NameNodes");
     }
 }

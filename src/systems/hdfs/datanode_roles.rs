@@ -35,7 +35,7 @@ pub const ROLES: [RoleSpec; 1] = [RoleSpec {
     family: "hadoop",
     client: None,
     grouped: false,
-    meaning: "DataNode: keeps copies of blocks for every nameservice, or for its group's",
+    meaning: "DataNode; stores block replicas for all nameservices, or only for its group's",
     build: datanode,
 }];
 
@@ -46,13 +46,13 @@ pub const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 pub const SIZES: [SizeSpec; 1] = [SizeSpec {
     name: BLOCKS,
     default: 10_000,
-    meaning: "blocks of three copies that a nameservice with DataNodes has before the run",
+    meaning: "initial number of blocks (three replicas each) in a nameservice with DataNodes",
 }];
 
 /// Whom it obeys.
 pub const OBEYS: NoteSpec = NoteSpec {
     name: "dn/obeys",
-    phrase: "takes {0p} for the active NameNode, at edit {1}",
+    phrase: "recognized {0p} as the active NameNode at txid {1}",
     headline: false,
 };
 
@@ -64,7 +64,7 @@ pub const SELECTORS: [SelectorSpec; 1] = [SelectorSpec {
     name: "busiest-datanode",
     of: DATANODE,
     who: Who::Busiest,
-    meaning: "the DataNode with most connections from clients and other DataNodes",
+    meaning: "the DataNode with the most connections from clients and other DataNodes",
 }];
 
 /// Where a process stands, as far as Hadoop knows: without a script all racks are one.
@@ -141,7 +141,7 @@ fn datanode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let nameservices: Vec<ServedNameservice> =
         nameservices(population).iter().map(nameservice).collect();
     if nameservices.is_empty() {
-        return Err("no NameNode to serve".to_owned());
+        return Err("it requires a NameNode; add one to the scenario".to_owned());
     }
     let config = placed.config.clone();
     Ok(Box::new(DataNode::new(DataNodeSetup { config, nameservices })))

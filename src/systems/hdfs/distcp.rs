@@ -29,7 +29,7 @@ use crate::systems::NoteSpec;
 use crate::systems::hdfs::keys::HADOOP_3_4;
 
 key_table! {
-    /// Nameservice that is copied from; an operator's choice.
+    /// Source nameservice of the DistCp job.
     HADR_DISTCP_SOURCE: &'static str {
         name: "hadr.distcp.source",
         unit: Plain,
@@ -37,8 +37,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/distcp",
     }
-    /// From the beginning of one run to that of the next; seconds; an operator's choice. Zero: when
-    /// it is asked for.
+    /// Interval between the starts of DistCp runs (seconds). 0 means on demand only.
     HADR_DISTCP_INTERVAL: SimDuration {
         name: "hadr.distcp.interval",
         unit: Secs,
@@ -46,7 +45,8 @@ key_table! {
         sweep: (SimDuration::from_secs(300), SimDuration::from_secs(86_400)),
         mechanism: "hdfs/distcp",
     }
-    /// Shortest time in which YARN starts a job, unless the longest is less; seconds; assumption.
+    /// Minimum YARN job start-up time (seconds). Capped at the maximum start-up time. The default
+    /// is an assumption.
     HADR_DISTCP_START_MIN: SimDuration {
         name: "hadr.distcp.start-min",
         unit: Secs,
@@ -54,7 +54,7 @@ key_table! {
         sweep: (SimDuration::from_secs(0), SimDuration::from_secs(60)),
         mechanism: "hdfs/distcp",
     }
-    /// Longest time in which YARN starts a job; seconds; assumption.
+    /// Maximum YARN job start-up time (seconds). The default is an assumption.
     HADR_DISTCP_START: SimDuration {
         name: "hadr.distcp.start",
         unit: Secs,
@@ -62,7 +62,7 @@ key_table! {
         sweep: (SimDuration::from_secs(0), SimDuration::from_secs(600)),
         mechanism: "hdfs/distcp",
     }
-    /// Files copied at one time.
+    /// Number of files copied in parallel.
     DISTCP_MAX_MAPS: u64 {
         name: "distcp.max.maps",
         unit: Plain,
@@ -75,20 +75,20 @@ key_table! {
 /// A run is over.
 pub const COPIED: NoteSpec = NoteSpec {
     name: "distcp/copied",
-    phrase: "the copy is as its source was {1s} s ago; {0} paths had changed",
+    phrase: "copied {0} changed paths; the target is {1s} s behind the source",
     headline: false,
 };
 /// It is not.
 pub const FAILED: NoteSpec = NoteSpec {
     name: "distcp/failed",
-    phrase: "a run has failed; the next one begins where it began",
+    phrase: "DistCp run failed; the next run will retry from the same point",
     headline: true,
 };
 
 /// `DistCpSync.checkNoChange`: users have gone over to the copy, say.
 pub const LEFT_ALONE: NoteSpec = NoteSpec {
     name: "distcp/left-alone",
-    phrase: "does not copy {0} paths: somebody has written to the copies of their directories",
+    phrase: "skipped {0} paths because their directories were modified on the target",
     headline: true,
 };
 

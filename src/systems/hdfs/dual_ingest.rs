@@ -23,7 +23,7 @@ use crate::systems::NoteSpec;
 use crate::systems::hdfs::keys::HADOOP_3_4;
 
 key_table! {
-    /// Nameservice that gets each file of a measured writer as well; an operator's choice.
+    /// Second nameservice to which workload clients write every file.
     HADR_DUAL_INGEST_OTHER: &'static str {
         name: "hadr.dual-ingest.other",
         unit: Plain,
@@ -31,8 +31,8 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/dual-ingest",
     }
-    /// What keeps two sites from one name: `own-paths`, a directory for each writer. Or what is
-    /// done about it: `last-writer-wins`, or `reject`, by which each site keeps its own.
+    /// How file name conflicts between sites are handled: `own-paths` (one directory per writer),
+    /// `last-writer-wins`, or `reject` (each site keeps its own file).
     HADR_DUAL_INGEST_CONFLICTS: &'static str {
         name: "hadr.dual-ingest.conflicts",
         unit: Plain,
@@ -45,19 +45,19 @@ key_table! {
 /// The later of two files with one name is put in the place of the other.
 pub const OVERWRITES: NoteSpec = NoteSpec {
     name: "dual-ingest/overwrites",
-    phrase: "puts its file {0} over an older one that the other site has",
+    phrase: "overwrote an older version of file {0} at the other site",
     headline: false,
 };
 /// It is the earlier one.
 pub const GIVES_WAY: NoteSpec = NoteSpec {
     name: "dual-ingest/gives-way",
-    phrase: "gives its file {0} up: the other site has a newer one",
+    phrase: "discarded file {0} because the other site has a newer version",
     headline: false,
 };
 /// There is one of that name.
 pub const REFUSED: NoteSpec = NoteSpec {
     name: "dual-ingest/refused",
-    phrase: "its file {0} is refused by the other site, which has another one of that name",
+    phrase: "could not write file {0} to the other site (name conflict)",
     headline: false,
 };
 

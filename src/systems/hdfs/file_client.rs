@@ -27,13 +27,13 @@ const READ_TARGET: dice::Purpose = dice::Purpose::named("hdfs-client/file-to-rea
 /// A job with a wrong path has run.
 pub const DELETED: NoteSpec = NoteSpec {
     name: "hdfs-client/deleted",
-    phrase: "deletes the {0} files that it has written",
+    phrase: "deleted its {0} files, bypassing the trash",
     headline: true,
 };
 /// Somebody has done the same by hand.
 pub const REMOVED: NoteSpec = NoteSpec {
     name: "hdfs-client/removed",
-    phrase: "removes the {0} files that it has written, as from a shell",
+    phrase: "removed its {0} files with `hdfs dfs -rm`",
     headline: true,
 };
 

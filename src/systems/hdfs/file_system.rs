@@ -24,8 +24,7 @@ pub(super) const BUGS: [Bug<ObserverOptions>; 1] = [Bug {
     name: "HDFS-13688",
     entry: "H32",
     difficulty: Difficulty::F1,
-    meaning: "a new client reads from an observer without msync, and misses what others have \
-              written",
+    meaning: "a new client reads from an observer without msync and misses other clients' writes",
     plant: |rules| rules.syncs_first = false,
 }];
 
@@ -157,10 +156,9 @@ fn refusal(config: &Config) -> Option<&'static str> {
     }
     let key = keys::DFS_CLIENT_FAILOVER_PROXY_PROVIDER;
     match config.said(key).filter(|(name, _)| *name != key.name) {
-        None => Some("UnknownHostException: the nameservice"),
-        Some((_, class)) => {
-            (!class.contains('.')).then_some("ClassNotFoundException: the proxy provider")
-        }
+        None => Some("UnknownHostException: cannot resolve the nameservice"),
+        Some((_, class)) => (!class.contains('.'))
+            .then_some("ClassNotFoundException: cannot load the failover proxy provider"),
     }
 }
 

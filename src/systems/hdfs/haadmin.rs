@@ -87,11 +87,8 @@ impl Interface for HaAdminConsole {
 pub(super) const DONE: NoteName = NoteName::named("haadmin/done");
 
 /// Every note.
-pub const NOTES: &[NoteSpec] = &[NoteSpec {
-    name: "haadmin/done",
-    phrase: "the command {0:failed|succeeded}",
-    headline: true,
-}];
+pub const NOTES: &[NoteSpec] =
+    &[NoteSpec { name: "haadmin/done", phrase: "command {0:failed|succeeded}", headline: true }];
 
 const HA_CALLS: u32 = 0x100;
 const ZKFC_CALLS: u32 = 0x110;

@@ -25,7 +25,7 @@ pub const ROLES: [RoleSpec; 1] = [RoleSpec {
     family: "hadoop",
     client: None,
     grouped: false,
-    meaning: "JournalNode: keeps one copy of the log of each nameservice that names it",
+    meaning: "JournalNode; stores an edit log replica for each nameservice that uses it",
     build: journal_node,
 }];
 
@@ -88,7 +88,7 @@ fn journal_node(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Proces
         let others = set.iter().filter(|node| node.process != placed.process);
         let peers = others.map(|node| node.process).collect();
         let (id, namespace) =
-            identity(build.population, group).ok_or("more than 65,536 nameservices")?;
+            identity(build.population, group).ok_or("at most 65,536 nameservices are supported")?;
         let resource = shared_log(build, group);
         journals.push(JournalSetup { id, resource, formatted_for: Some(namespace), peers });
     }

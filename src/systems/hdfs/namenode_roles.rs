@@ -45,7 +45,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "NameNode: its edits lie with the JournalNodes, on the filer, or with it alone",
+        meaning: "NameNode; stores its edit log on JournalNodes, on NFS or only locally",
         build: namenode,
     },
     RoleSpec {
@@ -55,7 +55,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "NFS server of the shared edits directory of a nameservice",
+        meaning: "NFS server for a nameservice's shared edits directory",
         build: filer,
     },
     RoleSpec {
@@ -65,7 +65,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "Secondary NameNode of a nameservice with one NameNode: merges its edits",
+        meaning: "Secondary NameNode; creates checkpoints for a nameservice with one NameNode",
         build: secondary,
     },
     RoleSpec {
@@ -75,7 +75,7 @@ pub const ROLES: [RoleSpec; 4] = [
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "an operator's job that copies the newest image away, and perhaps the edits",
+        meaning: "backup job that fetches the newest fsimage and, optionally, the edits",
         build: backup,
     },
 ];
@@ -87,7 +87,7 @@ pub const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
 pub const SIZES: [SizeSpec; 1] = [SizeSpec {
     name: INODES,
     default: 10_000,
-    meaning: "files and directories that a namespace has before the run",
+    meaning: "initial number of files and directories in a namespace",
 }];
 
 /// Protocol steps.
@@ -110,13 +110,13 @@ pub const SELECTORS: [SelectorSpec; 2] = [
         name: "active-namenode",
         of: NAMENODE,
         who: Who::Holds(history::Role::Active),
-        meaning: "a NameNode that holds itself active",
+        meaning: "a NameNode that considers itself active",
     },
     SelectorSpec {
         name: "standby-namenode",
         of: NAMENODE,
         who: Who::Holds(history::Role::Standby),
-        meaning: "a NameNode that follows, be it an observer",
+        meaning: "a standby or observer NameNode",
     },
 ];
 
@@ -133,7 +133,7 @@ fn local_edits_dirs(config: &Config, shares_edits: bool) -> Result<Vec<bool>, St
     required.retain(|dir| !dirs.contains(dir) && !dir.starts_with("qjournal://"));
     match required.first() {
         Some(unknown) => Err(format!(
-            "{} names {unknown}, which is none of {}: upstream does not start",
+            "{} contains {unknown}, which is not listed in {}; a real NameNode would not start",
             keys::DFS_NAMENODE_EDITS_DIR_REQUIRED.name,
             keys::DFS_NAMENODE_EDITS_DIR.name,
         )),
@@ -147,7 +147,11 @@ fn buffer_fits_a_call(config: &Config) -> Result<(), String> {
     if buffer < config.get(call) {
         return Ok(());
     }
-    Err(format!("{} is not above a buffer of edits, {buffer}: upstream does not start", call.name))
+    Err(format!(
+        "{} must exceed the edit buffer size of {buffer} bytes; a real NameNode would not \
+             start",
+        call.name
+    ))
 }
 
 /// A list of paths or URIs, each as the path that it means.
@@ -181,7 +185,9 @@ fn namenode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         .collect();
     let local_edits_dirs = local_edits_dirs(&config, !peers.is_empty())?;
     if LOCAL_EDITS_DIRS_MAX < local_edits_dirs.len() {
-        return Err(format!("at most {LOCAL_EDITS_DIRS_MAX} local edits directories"));
+        return Err(format!(
+            "at most {LOCAL_EDITS_DIRS_MAX} local edits directories are supported"
+        ));
     }
     let alone = peers.is_empty();
     let blocks = blocks_of(build, group, &config);
@@ -206,9 +212,7 @@ fn namenode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
             Ok(Box::new(NameNode::new(setup, Some(shared))))
         }
         None if alone => Ok(Box::new(NameNode::<NfsJournal>::new(setup, None))),
-        None => {
-            Err("NameNodes of one nameservice share edits: place journalnodes or a filer".into())
-        }
+        None => Err("HA NameNodes require shared edits; add journalnodes or a filer".into()),
     }
 }
 
@@ -220,7 +224,7 @@ fn secondary(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>,
     let group = placed.group.as_deref();
     let mut namenodes = build.population.of_group(NAMENODE, group);
     let (Some(namenode), None) = (namenodes.next(), namenodes.next()) else {
-        return Err("a Secondary NameNode serves exactly one NameNode".into());
+        return Err("a Secondary NameNode requires a nameservice with exactly one NameNode".into());
     };
     let namenode = namenode.process;
     let resource = shared_log(build, group);

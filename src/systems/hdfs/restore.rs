@@ -18,7 +18,7 @@ use crate::systems::NoteSpec;
 /// All that was missing has been looked for.
 pub(super) const RESTORED: NoteSpec = NoteSpec {
     name: "hdfs-client/restored",
-    phrase: "takes {0} files out of the trash and {1} out of snapshots; {2} are in neither",
+    phrase: "restored {0} files from the trash and {1} from snapshots; {2} not found",
     headline: true,
 };
 

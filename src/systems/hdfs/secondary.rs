@@ -270,7 +270,7 @@ impl SecondaryNameNode {
             None => {
                 self.merge_errors += 1;
                 if self.merge_errors_max < self.merge_errors {
-                    return ctx.exit("Merging failed too often");
+                    return ctx.exit("too many checkpoint merges failed");
                 }
                 self.sleep(ctx);
             }

@@ -27,7 +27,7 @@ use crate::protocols::namenode::rules::Rules;
 use crate::systems::hdfs::keys::HADOOP_3_4;
 
 key_table! {
-    /// Pause between two fetches of the newest image; seconds; an operator's choice.
+    /// Interval between backups of the newest fsimage (seconds).
     HADR_FSIMAGE_BACKUP_PERIOD: SimDuration {
         name: "hadr.fsimage-backup.period",
         unit: Secs,
@@ -36,7 +36,7 @@ key_table! {
         sweep: (SimDuration::from_secs(600), SimDuration::from_secs(604_800)),
         mechanism: "hdfs/fsimage-backup",
     }
-    /// Pause between two fetches of finalized segments; 0: images only; seconds.
+    /// Interval between backups of finalized segments (seconds). 0 backs up fsimages only.
     HADR_FSIMAGE_BACKUP_EDITS_PERIOD: SimDuration {
         name: "hadr.fsimage-backup.edits-period",
         unit: Secs,

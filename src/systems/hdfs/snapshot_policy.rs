@@ -17,7 +17,7 @@ use crate::engine::time::SimDuration;
 use crate::systems::hdfs::keys::HADOOP_3_4;
 
 key_table! {
-    /// From one snapshot to the next; seconds; an operator's choice.
+    /// Interval between snapshots (seconds).
     HADR_SNAPSHOT_POLICY_INTERVAL: SimDuration {
         name: "hadr.snapshot-policy.interval",
         unit: Secs,
@@ -25,7 +25,7 @@ key_table! {
         sweep: (SimDuration::from_secs(300), SimDuration::from_secs(86_400)),
         mechanism: "hdfs/snapshot-policy",
     }
-    /// How many snapshots are kept; an operator's choice.
+    /// Number of snapshots to retain.
     HADR_SNAPSHOT_POLICY_KEPT: u64 {
         name: "hadr.snapshot-policy.kept",
         unit: Plain,

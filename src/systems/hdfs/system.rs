@@ -87,30 +87,33 @@ const SELECTORS: [SelectorSpec; 5] = [
         name: "jn-storing",
         of: "journalnode",
         who: Who::Stores,
-        meaning: "the JournalNode that stored edits last (oldest: longest ago)",
+        meaning: "the JournalNode that stored edits most recently (pick = \"oldest\": least \
+                  recently)",
     },
     SelectorSpec {
         name: "active-zkfc",
         of: "zkfc",
         who: Who::Holds(history::Role::Controller),
-        meaning: "the failover controller that holds the lock",
+        meaning: "the ZKFC that holds the election lock",
     },
     SelectorSpec {
         name: "standby-zkfc",
         of: "zkfc",
         who: Who::HoldsNot(history::Role::Controller),
-        meaning: "the failover controllers that wait for the lock",
+        meaning: "the ZKFCs that do not hold the election lock",
     },
     SelectorSpec {
         name: "jn-minority",
         of: "journalnode",
         who: Who::Minority,
-        meaning: "as many JournalNodes of each quorum as a majority can lose",
+        meaning: "the largest minority of JournalNodes in each quorum (the quorum survives their \
+                  loss)",
     },
     SelectorSpec {
         name: "jn-majority",
         of: "journalnode",
         who: Who::Majority,
-        meaning: "so many JournalNodes of each quorum that the rest is none",
+        meaning: "the smallest majority of JournalNodes in each quorum (their loss breaks the \
+                  quorum)",
     },
 ];

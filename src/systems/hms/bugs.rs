@@ -29,24 +29,23 @@ pub const BUGS: [Bug<Rules>; 3] = [
         name: "HIVE-16886",
         entry: "V01",
         difficulty: Difficulty::F0,
-        meaning: "the number of the next event is read without a lock, and two Metastores give it \
-                  out",
+        meaning: "the next event ID is read without a lock, so two Metastores issue the same ID",
         plant: |rules| rules.locks_sequence = false,
     },
     Bug {
         name: "HIVE-29186",
         entry: "V02",
         difficulty: Difficulty::F1,
-        meaning: "a Metastore that starts takes compactions away from all workers of its host, \
-                  though they are still at them",
+        meaning: "a starting Metastore revokes compactions from all workers on its host, although \
+                  they are still running",
         plant: |rules| rules.spares_local_workers = false,
     },
     Bug {
         name: "HIVE-29720",
         entry: "V03",
         difficulty: Difficulty::F2,
-        meaning: "a Metastore that cannot take part in the election of who keeps the house gives \
-                  that up for good, and serves on",
+        meaning: "a Metastore that fails to join the housekeeping leader election never retries, \
+                  but keeps serving",
         plant: |rules| rules.aborts_without_election = false,
     },
 ];

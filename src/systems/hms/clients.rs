@@ -38,7 +38,8 @@ pub const TABLE_CLIENT: ClientSpec = ClientSpec { stop_load, audit, audit_ended:
 /// Beside a mistake in the database, so that the time until its repair is measured.
 pub(super) const WATCH: CommandSpec = CommandSpec {
     name: "hms-watch-written",
-    meaning: "who makes tables looks for the oldest; if it is gone, that is an outage from now on",
+    meaning: "makes clients that create tables also check their oldest table; from then on, a \
+              missing table counts as an outage",
     aimed: true,
     tried: (CLIENT, &[]),
     give: |world, population, arguments| {
@@ -58,7 +59,7 @@ pub(super) const ROLES: [RoleSpec; 1] = [RoleSpec {
     family: "hive",
     client: Some(TABLE_CLIENT),
     grouped: false,
-    meaning: "a process whose threads each have a client of the Metastore",
+    meaning: "Metastore client with one connection per thread",
     build: client,
 }];
 
@@ -71,7 +72,7 @@ pub(super) const SERVICES: [ServiceSpec; 3] = [
         operations: &["create table"],
         writes: true,
         last_phase: "client retry",
-        meaning: "tables that are made and read back, acknowledged when both have worked",
+        meaning: "table creation, acknowledged once the table has also been read back",
     },
     ServiceSpec {
         name: ALTER,
@@ -80,7 +81,7 @@ pub(super) const SERVICES: [ServiceSpec; 3] = [
         operations: &["alter table"],
         writes: false,
         last_phase: "client retry",
-        meaning: "tables that Hive changes while others read them; not read back: no RPO",
+        meaning: "Hive alters tables while other clients read them; not audited, so no RPO",
     },
     ServiceSpec {
         name: INSERT,
@@ -89,14 +90,15 @@ pub(super) const SERVICES: [ServiceSpec; 3] = [
         operations: &["insert overwrite"],
         writes: false,
         last_phase: "client retry",
-        meaning: "tables that Hive overwrites under a lock; each client's n-th thread the n-th one",
+        meaning: "Hive overwrites tables under a lock; thread N of every client writes table N",
     },
 ];
 
 /// What their timeline says.
 pub(super) const NOTES: [NoteSpec; 1] = [NoteSpec {
     name: "hms-client/audit-ended",
-    phrase: "audit: {0} tables looked for, {1} absent, {2} not read, {3} without their event",
+    phrase: "audit finished: {0} tables checked, {1} missing, {2} unreadable, {3} without a \
+             notification event",
     headline: false,
 }];
 
@@ -109,10 +111,11 @@ fn audit(world: &mut World, client: ProcessId) -> bool {
 }
 
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let load = placed.load.as_ref().ok_or("an hms-client has a load")?;
+    let load = placed.load.as_ref().ok_or("an hms-client requires a load")?;
     if ![DDL, ALTER, INSERT].contains(&load.service.as_str()) || load.fresh {
         return Err(format!(
-            "an hms-client calls {DDL}, {ALTER} or {INSERT}, and keeps its connections"
+            "an hms-client supports only {DDL}, {ALTER} or {INSERT}, and does not support `fresh \
+             = true`"
         ));
     }
     let service = build.service(&load.service);
@@ -215,7 +218,7 @@ fn options_of(
     (uris, is_name): (Vec<(ProcessId, Port)>, bool),
 ) -> Result<MetaStoreOptions, String> {
     let Some((first, _)) = uris.first().copied() else {
-        return Err("no Metastore to call".to_owned());
+        return Err("it requires a Metastore; add one to the scenario".to_owned());
     };
     let keeps = match config.get(keys::ADDRESS_CACHE_TTL).as_str() {
         "-1" => None,

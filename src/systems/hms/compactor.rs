@@ -18,7 +18,7 @@ use crate::systems::{NoteSpec, Placed};
 
 /// A worker has a job.
 pub(super) const BEGINS: NoteSpec =
-    NoteSpec { name: "compactor/begins", phrase: "begins compaction {0}", headline: false };
+    NoteSpec { name: "compactor/begins", phrase: "started compaction {0}", headline: false };
 
 const SLEEP: u32 = 1;
 /// Its argument is the compaction.

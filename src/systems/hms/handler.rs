@@ -27,7 +27,7 @@ use crate::systems::NoteSpec;
 /// A connection was lost while the pool took it back.
 pub(super) const STUCK: NoteSpec = NoteSpec {
     name: "hms/session-stuck",
-    phrase: "a session keeps a dead connection to the database, until its client connects anew",
+    phrase: "session stuck on a dead database connection until its client reconnects",
     headline: true,
 };
 

@@ -25,7 +25,7 @@ use crate::systems::NoteSpec;
 /// A Metastore has the lease.
 pub(super) const LEADS: NoteSpec = NoteSpec {
     name: "metastore/keeps-house",
-    phrase: "keeps the house from now on",
+    phrase: "became the housekeeping leader",
     headline: false,
 };
 
@@ -271,7 +271,7 @@ impl Housekeeping {
             (Lease::Asks(..) | Lease::Nothing, _) => {
                 self.lease = Lease::Nothing;
                 if self.options.aborts {
-                    ctx.exit("it cannot take part in the election of who keeps the house");
+                    ctx.exit("could not join the housekeeping leader election");
                 }
                 return None;
             }

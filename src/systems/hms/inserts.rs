@@ -18,7 +18,7 @@ use crate::systems::{MarkSpec, Operation, Operations};
 pub(super) const LOCKED: MarkSpec = MarkSpec {
     name: "hive/table-locked",
     ends_phase: None,
-    meaning: "a statement of Hive has the lock of the table that it overwrites",
+    meaning: "a Hive statement has locked the table that it will overwrite",
 };
 
 /// The timer of a job's end; its argument is the thread.

@@ -18,7 +18,7 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// In which order a client tries the Metastores: RANDOM or SEQUENTIAL.
+    /// Order in which a client tries the Metastores: RANDOM or SEQUENTIAL.
     THRIFT_URI_SELECTION: &'static str {
         name: "metastore.thrift.uri.selection",
         deprecated: &["hive.metastore.uri.selection"],
@@ -27,7 +27,7 @@ key_table! {
         sweep: ("RANDOM", "SEQUENTIAL"),
         mechanism: "hms/client",
     }
-    /// Rounds over the list of Metastores before a client gives a connect up.
+    /// Passes over the list of Metastores before a connection attempt fails.
     CONNECT_RETRIES: u64 {
         name: "metastore.connect.retries",
         deprecated: &["hive.metastore.connect.retries"],
@@ -36,7 +36,7 @@ key_table! {
         sweep: (1, 20),
         mechanism: "hms/client",
     }
-    /// How long a client waits before another round, and before it repeats a call; seconds.
+    /// Client delay between connection passes and before retrying a call (seconds).
     CLIENT_CONNECT_RETRY_DELAY: SimDuration {
         name: "metastore.client.connect.retry.delay",
         deprecated: &["hive.metastore.client.connect.retry.delay"],
@@ -45,7 +45,7 @@ key_table! {
         sweep: (s(0), s(60)),
         mechanism: "hms/client",
     }
-    /// How often a client repeats a call whose connection failed.
+    /// Number of times a client retries a call after a connection failure.
     FAILURE_RETRIES: u64 {
         name: "metastore.failure.retries",
         deprecated: &["hive.metastore.failure.retries"],
@@ -54,7 +54,7 @@ key_table! {
         sweep: (0, 10),
         mechanism: "hms/client",
     }
-    /// How long a client waits for an answer; seconds. 0 is no limit.
+    /// Time that a client waits for a response (seconds). 0 disables the timeout.
     CLIENT_SOCKET_TIMEOUT: SimDuration {
         name: "metastore.client.socket.timeout",
         deprecated: &["hive.metastore.client.socket.timeout"],
@@ -64,7 +64,7 @@ key_table! {
         sweep: (s(5), s(3_600)),
         mechanism: "hms/client",
     }
-    /// At which age a client replaces its connection, before its next call; seconds. 0: never.
+    /// Connection age at which a client reconnects before its next call (seconds). 0 means never.
     CLIENT_SOCKET_LIFETIME: SimDuration {
         name: "metastore.client.socket.lifetime",
         deprecated: &["hive.metastore.client.socket.lifetime"],
@@ -73,7 +73,7 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "hms/client",
     }
-    /// How long a client waits for a connect; seconds. 0 is no limit.
+    /// Client connect timeout (seconds). 0 disables the timeout.
     CLIENT_CONNECTION_TIMEOUT: SimDuration {
         name: "metastore.client.connection.timeout",
         deprecated: &["hive.metastore.client.connection.timeout"],
@@ -83,8 +83,8 @@ key_table! {
         sweep: (s(5), s(3_600)),
         mechanism: "hms/client",
     }
-    /// How long a client's JVM keeps the address of a name, a property of its java.security;
-    /// seconds, or -1: for ever, as with a security manager.
+    /// DNS cache lifetime in the client JVM, set in `java.security` (seconds). -1 caches
+    /// indefinitely, as with a security manager.
     ADDRESS_CACHE_TTL: &'static str {
         name: "networkaddress.cache.ttl",
         unit: Plain,
@@ -92,7 +92,7 @@ key_table! {
         sweep: ("0", "-1"),
         mechanism: "hms/client",
     }
-    /// How often a Metastore repeats what its database failed to do.
+    /// Number of times a Metastore retries a failed database operation.
     HMSHANDLER_RETRY_ATTEMPTS: u64 {
         name: "metastore.hmshandler.retry.attempts",
         deprecated: &["hive.hmshandler.retry.attempts"],
@@ -101,7 +101,7 @@ key_table! {
         sweep: (0, 100),
         mechanism: "hms/handler",
     }
-    /// How long it waits before; milliseconds.
+    /// Delay before a Metastore retries a failed database operation (milliseconds).
     HMSHANDLER_RETRY_INTERVAL: SimDuration {
         name: "metastore.hmshandler.retry.interval",
         deprecated: &["hive.hmshandler.retry.interval"],
@@ -110,8 +110,8 @@ key_table! {
         sweep: (s(0), s(60)),
         mechanism: "hms/handler",
     }
-    /// How a Metastore keeps its rows: with ObjectStore in transactions of a relational database,
-    /// with any other (HBaseStore of Hive 2 and 3) each row by itself.
+    /// Metastore storage backend. ObjectStore uses relational transactions; any other value (such
+    /// as HBaseStore in Hive 2 and 3) writes each row separately.
     RAW_STORE_IMPL: &'static str {
         name: "metastore.rawstore.impl",
         deprecated: &["hive.metastore.rawstore.impl"],
@@ -123,9 +123,9 @@ key_table! {
         ),
         mechanism: "hms/store",
     }
-    /// Where a Metastore's database is. Its servers are those of the topology; read are its
-    /// driver and how long that waits: `connectTimeout` and `socketTimeout`, in milliseconds,
-    /// PostgreSQL's in seconds. Without a `socketTimeout` a lost database is waited for for ever.
+    /// JDBC URL of the Metastore database. Only the driver, `connectTimeout` and `socketTimeout`
+    /// are read (milliseconds; seconds for PostgreSQL); the servers come from the topology. Without
+    /// `socketTimeout`, a call to a lost database waits indefinitely.
     CONNECT_URL_KEY: &'static str {
         name: "javax.jdo.option.ConnectionURL",
         unit: Plain,
@@ -136,8 +136,8 @@ key_table! {
         ),
         mechanism: "hms/pool",
     }
-    /// The databases whose hosts stand in its JDBC address, with commas; empty: what stands before
-    /// them, or else all.
+    /// Comma-separated databases whose hosts are listed in the JDBC URL. If empty, their proxy or
+    /// virtual IP is used, or else all databases.
     HADR_DATABASES: &'static str {
         name: "hadr.metastore.databases",
         unit: Plain,
@@ -145,7 +145,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hms/pool",
     }
-    /// Connections of a Metastore to its database.
+    /// Size of a Metastore's database connection pool.
     CONNECTION_POOLING_MAX_CONNECTIONS: u64 {
         name: "datanucleus.connectionPool.maxPoolSize",
         unit: Plain,
@@ -154,7 +154,7 @@ key_table! {
         sweep: (1, 200),
         mechanism: "hms/pool",
     }
-    /// How long a call waits for one of them; milliseconds. 0 is no limit.
+    /// Time that a call waits for a pooled connection (milliseconds). 0 disables the timeout.
     CONNECTION_TIMEOUT: SimDuration {
         name: "hikaricp.connectionTimeout",
         unit: Millis,
@@ -163,7 +163,7 @@ key_table! {
         sweep: (SimDuration::from_millis(250), s(600)),
         mechanism: "hms/pool",
     }
-    /// After which time a connection is replaced, be it in order or not; 0: never; milliseconds.
+    /// Age at which a pooled connection is replaced, even if healthy (milliseconds). 0 means never.
     CONNECTION_LIFETIME: SimDuration {
         name: "hikaricp.maxLifetime",
         unit: Millis,
@@ -171,7 +171,8 @@ key_table! {
         sweep: (s(30), s(7_200)),
         mechanism: "hms/pool",
     }
-    /// How long events are kept where `repl.cm.enabled` is, as replication demands; seconds.
+    /// Retention of notification events when `repl.cm.enabled` is set, as replication requires
+    /// (seconds).
     EVENT_DB_LISTENER_TTL: SimDuration {
         name: "metastore.repl.event.db.listener.timetolive",
         deprecated: &["hive.repl.event.db.listener.timetolive"],
@@ -180,8 +181,8 @@ key_table! {
         sweep: (s(60), s(864_000)),
         mechanism: "hms/repl",
     }
-    /// After which silence a transaction is aborted and a lock taken away; who has one makes a
-    /// heartbeat each half of it; seconds.
+    /// Time without a heartbeat after which a transaction is aborted or a lock is released
+    /// (seconds). Clients send heartbeats at half this interval.
     TXN_TIMEOUT: SimDuration {
         name: "metastore.txn.timeout",
         deprecated: &["hive.txn.timeout"],
@@ -191,7 +192,7 @@ key_table! {
         sweep: (s(30), s(3_600)),
         mechanism: "hms/txns",
     }
-    /// Whether who keeps the house looks for such silence at all.
+    /// Whether the housekeeping leader checks for timed-out transactions and locks.
     HOUSEKEEPING_THREADS_ON: bool {
         name: "metastore.housekeeping.threads.on",
         deprecated: &["hive.metastore.housekeeping.threads.on"],
@@ -200,7 +201,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hms/housekeeping",
     }
-    /// How often a Metastore that keeps the house looks for such silence; seconds.
+    /// Interval between checks for timed-out transactions and locks (seconds).
     ACID_HOUSEKEEPER_INTERVAL: SimDuration {
         name: "metastore.acid.housekeeper.interval",
         deprecated: &["hive.metastore.acid.housekeeper.interval"],
@@ -210,7 +211,7 @@ key_table! {
         sweep: (s(5), s(600)),
         mechanism: "hms/housekeeping",
     }
-    /// Who keeps the house: host, as configured, or lock, whoever has the lease.
+    /// How the housekeeping leader is chosen: `host` (configured) or `lock` (the lease holder).
     HOUSEKEEPING_LEADER_ELECTION: &'static str {
         name: "metastore.housekeeping.leader.election",
         unit: Plain,
@@ -218,7 +219,8 @@ key_table! {
         sweep: ("host", "lock"),
         mechanism: "hms/housekeeping",
     }
-    /// With host: which Metastore; none named: every one.
+    /// Housekeeping leader when the election mode is `host`. If empty, every Metastore runs
+    /// housekeeping.
     HOUSEKEEPING_LEADER_HOSTNAME: &'static str {
         name: "metastore.housekeeping.leader.hostname",
         deprecated: &["hive.metastore.housekeeping.leader.hostname"],
@@ -227,7 +229,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hms/housekeeping",
     }
-    /// How often a lock is asked for before that is given up.
+    /// Maximum number of attempts to acquire a lock.
     LOCK_NUMRETRIES: u64 {
         name: "metastore.lock.numretries",
         deprecated: &["hive.lock.numretries"],
@@ -236,7 +238,7 @@ key_table! {
         sweep: (1, 1_000),
         mechanism: "hms/txns",
     }
-    /// The longest sleep between; seconds.
+    /// Maximum delay between attempts to acquire a lock (seconds).
     LOCK_SLEEP_BETWEEN_RETRIES: SimDuration {
         name: "metastore.lock.sleep.between.retries",
         deprecated: &["hive.lock.sleep.between.retries"],
@@ -245,7 +247,7 @@ key_table! {
         sweep: (s(1), s(600)),
         mechanism: "hms/txns",
     }
-    /// How often compactions are initiated; seconds.
+    /// Interval at which compactions are initiated (seconds).
     COMPACTOR_CHECK_INTERVAL: SimDuration {
         name: "hive.compactor.check.interval",
         unit: Secs,
@@ -254,7 +256,8 @@ key_table! {
         sweep: (s(5), s(3_600)),
         mechanism: "hms/compactor",
     }
-    /// After how long a compaction is taken from its worker, dead or not; seconds.
+    /// Time after which a compaction is revoked from its worker, even if the worker is alive
+    /// (seconds).
     COMPACTOR_WORKER_TIMEOUT: SimDuration {
         name: "hive.compactor.worker.timeout",
         unit: Secs,
@@ -262,7 +265,7 @@ key_table! {
         sweep: (s(5), s(86_400)),
         mechanism: "hms/compactor",
     }
-    /// How long a worker without work sleeps; milliseconds.
+    /// Polling interval of an idle compaction worker (milliseconds).
     COMPACTOR_WORKER_SLEEP_TIME: SimDuration {
         name: "hive.compactor.worker.sleep.time",
         unit: Millis,
@@ -271,7 +274,7 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "hms/compactor",
     }
-    /// How long a job runs that overwrites or compacts a table; seconds.
+    /// Run time of a job that overwrites or compacts a table (seconds).
     HADR_HIVE_JOB: SimDuration {
         name: "hadr.hive.job",
         unit: Secs,
@@ -279,7 +282,7 @@ key_table! {
         sweep: (s(1), s(600)),
         mechanism: "hms/txns",
     }
-    /// Group of Metastores whose tables are copied; an operator's choice.
+    /// Source group of Metastores for Hive replication.
     HADR_HIVE_REPL_SOURCE: &'static str {
         name: "hadr.hive-repl.source",
         unit: Plain,
@@ -287,7 +290,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hms/repl",
     }
-    /// From the beginning of one copy to that of the next; seconds; an operator's choice.
+    /// Interval between the starts of Hive replication runs (seconds).
     HADR_HIVE_REPL_INTERVAL: SimDuration {
         name: "hadr.hive-repl.interval",
         unit: Secs,
@@ -296,8 +299,8 @@ key_table! {
         sweep: (s(60), s(86_400)),
         mechanism: "hms/repl",
     }
-    /// Whether a Metastore acts as its client's user, as with Kerberos it always does: each call
-    /// then has a new HDFS client, which does not know who is active.
+    /// Whether a Metastore impersonates the client's user, as it always does with Kerberos. Each
+    /// call then uses a new HDFS client, which must locate the active NameNode.
     EXECUTE_SETUGI: bool {
         name: "metastore.execute.setugi",
         deprecated: &["hive.metastore.execute.setugi"],
@@ -306,7 +309,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hms/warehouse",
     }
-    /// Whether its own file names `RequestHedgingProxyProvider`, whatever other clients of HDFS do.
+    /// Whether the Metastore uses `RequestHedgingProxyProvider`, regardless of other HDFS clients.
     HADR_HEDGES: bool {
         name: "hadr.metastore.hedges",
         unit: Plain,
@@ -314,7 +317,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hms/warehouse",
     }
-    /// From a Metastore's start to its open port.
+    /// Time from Metastore start until its port is open (milliseconds).
     HADR_START: SimDuration {
         name: "hadr.metastore.start",
         unit: Millis,
@@ -322,7 +325,7 @@ key_table! {
         sweep: (s(0), s(120)),
         mechanism: "hms/start",
     }
-    /// Work of a call on a core of the Metastore, beside its statements.
+    /// Metastore CPU time per call, excluding database statements (milliseconds).
     HADR_CALL_WORK: SimDuration {
         name: "hadr.metastore.call-work",
         unit: Millis,

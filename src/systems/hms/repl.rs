@@ -27,32 +27,32 @@ pub(super) const ROLE: &str = "hive-repl";
 /// A round has ended.
 pub(super) const LOADED: NoteSpec = NoteSpec {
     name: "hive-repl/loaded",
-    phrase: "the copy of the Metastore is as it was {1s} s ago; {0} tables had changed",
+    phrase: "replicated {0} changed tables; the target Metastore is {1s} s behind the source",
     headline: false,
 };
 /// Events that are needed were cleaned: `REPL_EVENTS_MISSING_IN_METASTORE` is not recoverable.
 pub(super) const STUCK: NoteSpec = NoteSpec {
     name: "hive-repl/stuck",
-    phrase: "the events since the last round are gone: nothing is copied until a person acts",
+    phrase: "stopped replicating: the required events have expired; a manual bootstrap is needed",
     headline: true,
 };
 /// A person has.
 pub(super) const BOOTSTRAP: NoteSpec = NoteSpec {
     name: "hive-repl/bootstrap",
-    phrase: "begins anew: the next round copies everything",
+    phrase: "reset replication; the next run will copy all tables",
     headline: true,
 };
 /// A round has failed.
 pub(super) const FAILED: NoteSpec = NoteSpec {
     name: "hive-repl/failed",
-    phrase: "a round has failed; the next one begins where it began",
+    phrase: "replication run failed; the next run will retry from the same point",
     headline: true,
 };
 
 /// What that person does.
 pub(super) const BEGIN_ANEW: CommandSpec = CommandSpec {
     name: "hive-repl-bootstrap",
-    meaning: "Hive's replication forgets how far it was, and its next round copies every table",
+    meaning: "resets Hive replication so that its next run copies all tables",
     aimed: true,
     tried: (ROLE, &[]),
     give: |world, population, arguments| {

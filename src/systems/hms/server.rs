@@ -94,7 +94,7 @@ impl Metastore {
                 (self.failures, self.handler) = (self.failures + 1, None);
                 ctx.arm(FAIL_FAST_PAUSE, Tag::new(START));
             }
-            Some(false) => ctx.exit("it cannot reach its database at its start"),
+            Some(false) => ctx.exit("could not connect to the database at start-up"),
             None => {}
         }
     }

@@ -39,7 +39,7 @@ const ROLES: [RoleSpec; 3] = [
         family: "hive",
         client: None,
         grouped: false,
-        meaning: "a Hive Metastore; all of them serve, before one database",
+        meaning: "Hive Metastore; all instances are active and share one database",
         build: metastore,
     },
     RoleSpec {
@@ -49,7 +49,7 @@ const ROLES: [RoleSpec; 3] = [
         family: "hive",
         client: None,
         grouped: false,
-        meaning: "a job that repeats in the Metastores of its group what has happened in another's",
+        meaning: "Hive replication job; copies changes from another group's Metastores to its own",
         build: hive_repl,
     },
     RoleSpec {
@@ -59,7 +59,7 @@ const ROLES: [RoleSpec; 3] = [
         family: "hive",
         client: None,
         grouped: false,
-        meaning: "a worker of a HiveServer2 that merges a table's files when the Metastores say so",
+        meaning: "HiveServer2 worker that runs the compactions queued by the Metastores",
         build: |build, placed| {
             let options = clients::metastore_options(build.population, &placed.config)?;
             Ok(Box::new(Compactor::new(placed, options, build.resource("compactions"))))
@@ -78,17 +78,17 @@ pub const SYSTEM: System = System {
         InterfaceSpec {
             name: "ThriftHiveMetastore",
             kinds: &wire::KINDS,
-            meaning: "a Metastore and its clients",
+            meaning: "between a client and a Metastore",
         },
         InterfaceSpec {
             name: "HiveReplAdmin",
             kinds: &["bootstrap"],
-            meaning: "an operator and Hive's replication",
+            meaning: "between an operator and the Hive replication job",
         },
         InterfaceSpec {
             name: "HmsClientAdmin",
             kinds: &["stop-load", "audit", "watch"],
-            meaning: "whoever runs a scenario and its Metastore clients",
+            meaning: "between the simulator and its Metastore clients",
         },
     ]],
     sections: &[KeySection {
@@ -114,13 +114,13 @@ pub const SYSTEM: System = System {
             name: "busiest-metastore",
             of: METASTORE,
             who: Who::Busiest,
-            meaning: "the Metastore with most clients",
+            meaning: "the Metastore with the most clients",
         },
         SelectorSpec {
             name: "housekeeping-leader",
             of: METASTORE,
             who: Who::Holds(Role::Active),
-            meaning: "the Metastore that has the lease to keep the house",
+            meaning: "the Metastore that holds the housekeeping lease",
         },
     ]],
     commands: &[&[clients::WATCH, repl::BEGIN_ANEW]],
@@ -156,7 +156,7 @@ fn house_options(build: &mut Build<'_>, placed: &Placed) -> Result<Option<HouseO
         }
         other => {
             let key = keys::HOUSEKEEPING_LEADER_ELECTION.name;
-            return Err(format!("{key} is host or lock, not {other}"));
+            return Err(format!("{key} must be host or lock, not {other}"));
         }
     };
     let initiator = build.population.of_role(COMPACTOR).next().map(|_| Initiator {
@@ -189,7 +189,7 @@ fn hive_repl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>,
     let (source, own) = (placed.config.get(keys::HADR_HIVE_REPL_SOURCE), placed.group.as_deref());
     if source.is_empty() || Some(source.as_str()) == own {
         let key = keys::HADR_HIVE_REPL_SOURCE.name;
-        return Err(format!("{key} names no other group of Metastores"));
+        return Err(format!("{key} must name another group of Metastores"));
     }
     let source = clients::options_of_group(build, Some(&source), placed)?;
     let target = clients::options_of_group(build, own, placed)?;
@@ -207,7 +207,7 @@ pub(super) fn handler_options(
     let front = DATABASE_FRONTS.into_iter().find(|role| !serving(*role).is_empty());
     let named = |name: &str| {
         let found = serving(DATABASE).into_iter().find(|server| server.name == name.trim());
-        found.ok_or_else(|| format!("{}: \"{name}\" is no database", keys::HADR_DATABASES.name))
+        found.ok_or_else(|| format!("{}: \"{name}\" is not a database", keys::HADR_DATABASES.name))
     };
     let databases = match placed.config.get(keys::HADR_DATABASES).as_str() {
         "" => serving(front.unwrap_or(DATABASE)),
@@ -216,7 +216,7 @@ pub(super) fn handler_options(
     let databases: Vec<_> =
         databases.into_iter().map(|server| (server.process, MYSQL_PORT)).collect();
     if databases.is_empty() {
-        return Err("no database to keep its tables in".to_owned());
+        return Err("it requires a database; add one to the scenario".to_owned());
     }
     let rules = rules(build);
     let events = match group {

@@ -53,7 +53,9 @@ impl<Q> Admission<Q> {
     pub(super) fn read(config: &Config) -> Result<Option<Admission<Q>>, String> {
         let max_requests = config.get(keys::DEFAULT_POOL_MAX_REQUESTS);
         let Ok(max_requests) = max_requests.parse::<i64>() else {
-            return Err(format!("default_pool_max_requests is a number, not {max_requests}"));
+            return Err(format!(
+                "default_pool_max_requests must be an integer, not {max_requests}"
+            ));
         };
         let limited = |max_requests| Admission {
             max_requests,

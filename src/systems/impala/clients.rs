@@ -37,14 +37,20 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         family: "impala",
         client: Some(ClientSpec { stop_load, audit, audit_ended: AUDIT_ENDED }),
         grouped: false,
-        meaning: "a process whose threads query, each over a coordinator, or all over the proxy",
+        meaning: "Impala query client; its threads connect to coordinators directly or through \
+                  the proxy",
         build: |build, placed| {
             let services = [QUERY, FIRST_QUERY, DESCRIBE];
             let (_, operations, servers) = threads(&services, build, placed)?;
             let about = match placed.load.as_ref().map(|load| load.service.as_str()) {
                 Some(FIRST_QUERY) => About::New,
                 Some(DESCRIBE) => match changed_tables(build.population) {
-                    0 => return Err("nobody changes tables (hms-alter)".to_owned()),
+                    0 => {
+                        return Err(
+                            "it requires a client that alters tables; add an hms-alter load"
+                                .to_owned(),
+                        );
+                    }
                     tables => About::Changed(tables),
                 },
                 Some(_) | None => About::Known,
@@ -60,7 +66,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         family: "impala",
         client: Some(TABLE_CLIENT),
         grouped: false,
-        meaning: "a process whose threads make tables or insert by way of Impala",
+        meaning: "Impala client that creates tables or inserts rows",
         build: |build, placed| {
             let (service, operations, servers) = threads(&[DDL, INSERT], build, placed)?;
             if placed.load.as_ref().is_some_and(|load| load.service == DDL) {
@@ -81,7 +87,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         family: "impala",
         client: None,
         grouped: false,
-        meaning: "a name by which clients call the Impala of this site, or of another one day",
+        meaning: "DNS name for Impala; can be redirected to another site",
         build: |_, _| Ok(Box::new(Address)),
     },
 ];
@@ -95,7 +101,7 @@ pub(super) const SERVICES: [ServiceSpec; 5] = [
         operations: &["select"],
         writes: false,
         last_phase: "client retry",
-        meaning: "queries that need every executor, each client's on a table that it keeps open",
+        meaning: "queries that use every executor; each client reuses one table",
     },
     ServiceSpec {
         name: FIRST_QUERY,
@@ -104,7 +110,8 @@ pub(super) const SERVICES: [ServiceSpec; 5] = [
         operations: &["select"],
         writes: false,
         last_phase: "client retry",
-        meaning: "the same, each on a table that nobody has asked for before",
+        meaning: "queries that use every executor, each on a table whose metadata is not loaded \
+                  yet",
     },
     ServiceSpec {
         name: DESCRIBE,
@@ -113,7 +120,7 @@ pub(super) const SERVICES: [ServiceSpec; 5] = [
         operations: &["describe"],
         writes: false,
         last_phase: "client retry",
-        meaning: "definitions of tables that Hive changes, as coordinators know them",
+        meaning: "reads of the coordinators' definitions of tables that Hive is altering",
     },
     ServiceSpec {
         name: DDL,
@@ -122,7 +129,7 @@ pub(super) const SERVICES: [ServiceSpec; 5] = [
         operations: &["create table"],
         writes: true,
         last_phase: "client retry",
-        meaning: "tables that are made and read back, by way of the catalogd",
+        meaning: "table creation and read-back through the catalogd",
     },
     ServiceSpec {
         name: INSERT,
@@ -131,14 +138,14 @@ pub(super) const SERVICES: [ServiceSpec; 5] = [
         operations: &["insert"],
         writes: true,
         last_phase: "client retry",
-        meaning: "rows of all executors, a file in HDFS and a partition that points at it",
+        meaning: "inserts that use every executor, write an HDFS file and add a partition for it",
     },
 ];
 
 /// What their timeline says.
 pub(super) const NOTES: [NoteSpec; 1] = [NoteSpec {
     name: "sql-client/audit-ended",
-    phrase: "audit: queries leave nothing to look for",
+    phrase: "audit skipped: queries write no data",
     headline: false,
 }];
 
@@ -157,14 +164,16 @@ fn threads(
     placed: &Placed,
 ) -> Result<(ServiceName, Operations, Vec<ProcessId>), String> {
     let Placed { name, role, .. } = placed;
-    let load = placed.load.as_ref().ok_or_else(|| format!("{name} has no load"))?;
+    let load = placed.load.as_ref().ok_or_else(|| format!("{name} requires a load"))?;
     if !services.contains(&load.service.as_str()) || load.fresh {
         let services = services.join(" or ");
-        return Err(format!("{role} calls {services}, and keeps its connections"));
+        return Err(format!(
+            "{role} supports only {services}, and does not support `fresh = true`"
+        ));
     }
     let at = |front| build.population.serving(front, placed.group.as_deref());
     let servers = FRONTS.into_iter().map(at).find(|servers| !servers.is_empty());
-    let servers = servers.ok_or("no impalad to ask")?;
+    let servers = servers.ok_or("it requires an impalad; add one to the scenario")?;
     let servers = servers.into_iter().map(|server| server.process);
     // Each thread has one host in its URL; the threads of all clients are spread over them.
     let clients = build.population.of_role(role);

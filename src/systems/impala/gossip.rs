@@ -83,7 +83,9 @@ impl Gossip {
                 ..phi::Settings::STOCK
             }),
             other => {
-                return Err(format!("hadr.membership: {other} is not statestore, swim or phi"));
+                return Err(format!(
+                    "hadr.membership must be statestore, swim or phi, not {other}"
+                ));
             }
         };
         Ok(Some(Gossip {

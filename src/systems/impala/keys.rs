@@ -20,7 +20,7 @@ const fn ms(ms: u64) -> SimDuration {
 }
 
 key_table! {
-    /// From the end of a heartbeat to a subscriber to the next; milliseconds.
+    /// Delay between the end of one heartbeat to a subscriber and the next (milliseconds).
     HEARTBEAT_FREQUENCY: SimDuration {
         name: "statestore_heartbeat_frequency_ms",
         unit: Millis,
@@ -29,7 +29,7 @@ key_table! {
         sweep: (ms(50), s(10)),
         mechanism: "impala/statestore",
     }
-    /// Heartbeats in a row that a subscriber may miss before it is taken off the list.
+    /// Consecutive missed heartbeats before a subscriber is removed from the membership.
     MAX_MISSED_HEARTBEATS: u64 {
         name: "statestore_max_missed_heartbeats",
         unit: Plain,
@@ -37,7 +37,7 @@ key_table! {
         sweep: (1, 60),
         mechanism: "impala/statestore",
     }
-    /// How long a heartbeat may take; seconds.
+    /// Timeout for one heartbeat (seconds).
     HEARTBEAT_TCP_TIMEOUT: SimDuration {
         name: "statestore_heartbeat_tcp_timeout_seconds",
         unit: Secs,
@@ -46,7 +46,7 @@ key_table! {
         sweep: (s(1), s(30)),
         mechanism: "impala/statestore",
     }
-    /// Threads that send heartbeats: a silent subscriber holds one of them.
+    /// Number of heartbeat threads. Each unresponsive subscriber blocks one.
     NUM_HEARTBEAT_THREADS: u64 {
         name: "statestore_num_heartbeat_threads",
         unit: Plain,
@@ -55,7 +55,7 @@ key_table! {
         sweep: (1, 100),
         mechanism: "impala/statestore",
     }
-    /// How soon a subscriber hears of a change in the list of members; milliseconds.
+    /// Interval between membership updates to a subscriber (milliseconds).
     PRIORITY_UPDATE_FREQUENCY: SimDuration {
         name: "statestore_priority_update_frequency_ms",
         unit: Millis,
@@ -64,7 +64,7 @@ key_table! {
         sweep: (ms(10), s(2)),
         mechanism: "impala/statestore",
     }
-    /// How often a coordinator can hear of tables that were changed; milliseconds.
+    /// Interval between catalog topic updates to a coordinator (milliseconds).
     UPDATE_FREQUENCY: SimDuration {
         name: "statestore_update_frequency_ms",
         unit: Millis,
@@ -73,7 +73,7 @@ key_table! {
         sweep: (ms(100), s(10)),
         mechanism: "impala/statestore",
     }
-    /// Threads that tell it.
+    /// Number of threads that send membership updates.
     NUM_PRIORITY_UPDATE_THREADS: u64 {
         name: "statestore_num_priority_update_threads",
         unit: Plain,
@@ -82,7 +82,7 @@ key_table! {
         sweep: (1, 100),
         mechanism: "impala/statestore",
     }
-    /// How long a topic update may take; seconds.
+    /// Timeout for one topic update (seconds).
     UPDATE_TCP_TIMEOUT: SimDuration {
         name: "statestore_update_tcp_timeout_seconds",
         unit: Secs,
@@ -91,7 +91,8 @@ key_table! {
         sweep: (s(3), s(600)),
         mechanism: "impala/statestore",
     }
-    /// Silence of the active statestored after which the standby asks the subscribers; seconds.
+    /// Time without contact with the active statestored after which the standby consults the
+    /// subscribers (seconds).
     PEER_TIMEOUT: SimDuration {
         name: "statestore_peer_timeout_seconds",
         unit: Secs,
@@ -99,7 +100,8 @@ key_table! {
         sweep: (s(2), s(120)),
         mechanism: "impala/statestore-ha",
     }
-    /// Whether a statestored takes the active role whoever has it, unless its peer does too.
+    /// Whether a statestored takes the active role from its peer, unless the peer also sets this
+    /// flag.
     FORCE_ACTIVE: bool {
         name: "statestore_force_active",
         unit: Plain,
@@ -107,7 +109,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "impala/statestore-ha",
     }
-    /// How long a catalogd that has come alone waits for another one; milliseconds.
+    /// Time that the first catalogd to register waits for a second one (milliseconds).
     CATALOGD_HA_PREEMPTION_WAIT: SimDuration {
         name: "catalogd_ha_preemption_wait_period_ms",
         unit: Millis,
@@ -115,7 +117,7 @@ key_table! {
         sweep: (s(0), s(60)),
         mechanism: "impala/catalogd",
     }
-    /// How long a catalogd that becomes active takes to list a thousand tables.
+    /// Time that a newly active catalogd takes to list 1,000 tables (milliseconds).
     HADR_RESET_PER_THOUSAND: SimDuration {
         name: "hadr.catalogd.reset-per-thousand-tables",
         unit: Millis,
@@ -123,7 +125,7 @@ key_table! {
         sweep: (ms(1), s(10)),
         mechanism: "impala/catalogd",
     }
-    /// How often a catalogd asks the Metastore for events; seconds, 0: never.
+    /// Interval at which a catalogd polls for Metastore events (seconds). 0 disables polling.
     HMS_EVENT_POLLING_INTERVAL: SimDuration {
         name: "hms_event_polling_interval_s",
         unit: Secs,
@@ -131,7 +133,7 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "impala/events",
     }
-    /// Whether a catalogd that becomes active forgets all that it knows.
+    /// Whether a catalogd discards its cached metadata when it becomes active.
     CATALOGD_HA_RESET_METADATA: bool {
         name: "catalogd_ha_reset_metadata_on_failover",
         unit: Plain,
@@ -139,7 +141,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "impala/catalogd",
     }
-    /// How long it waits otherwise until it has applied the Metastore's events; seconds.
+    /// Maximum wait for a newly active catalogd to apply pending Metastore events, if it keeps its
+    /// metadata (seconds).
     CATALOGD_HA_CATCHUP_TIMEOUT: SimDuration {
         name: "catalogd_ha_failover_catchup_timeout_s",
         unit: Secs,
@@ -147,7 +150,7 @@ key_table! {
         sweep: (s(1), s(3_600)),
         mechanism: "impala/catalogd",
     }
-    /// Tables that a catalogd loads side by side.
+    /// Number of tables that a catalogd loads in parallel.
     NUM_METADATA_LOADING_THREADS: u64 {
         name: "num_metadata_loading_threads",
         unit: Plain,
@@ -155,7 +158,7 @@ key_table! {
         sweep: (1, 64),
         mechanism: "impala/loading",
     }
-    /// Coordinators' fetches of metadata that a catalogd serves side by side.
+    /// Number of metadata fetches that a catalogd serves in parallel.
     CATALOG_MAX_PARALLEL_PARTIAL_FETCH: u64 {
         name: "catalog_max_parallel_partial_fetch_rpc",
         unit: Plain,
@@ -163,7 +166,7 @@ key_table! {
         sweep: (1, 256),
         mechanism: "impala/loading",
     }
-    /// How long a catalogd lists the files of a table that it loads.
+    /// Time that a catalogd takes to list a table's files when loading it (milliseconds).
     HADR_TABLE_FILES: SimDuration {
         name: "hadr.catalogd.table-files",
         unit: Millis,
@@ -171,7 +174,7 @@ key_table! {
         sweep: (ms(1), s(60)),
         mechanism: "impala/loading",
     }
-    /// How long a coordinator keeps metadata that nobody uses; seconds.
+    /// Time for which a coordinator caches unused metadata (seconds).
     LOCAL_CATALOG_CACHE_EXPIRATION: SimDuration {
         name: "local_catalog_cache_expiration_s",
         unit: Secs,
@@ -180,7 +183,7 @@ key_table! {
         sweep: (s(1), s(7_200)),
         mechanism: "impala/local-catalog",
     }
-    /// How often a statement is planned anew whose metadata changed meanwhile.
+    /// Maximum number of times a statement is replanned because its metadata changed.
     LOCAL_CATALOG_MAX_FETCH_RETRIES: u64 {
         name: "local_catalog_max_fetch_retries",
         unit: Plain,
@@ -188,7 +191,7 @@ key_table! {
         sweep: (0, 100),
         mechanism: "impala/local-catalog",
     }
-    /// Attempts of a coordinator to have a catalogd do something, always the same one.
+    /// Number of attempts for a coordinator's catalog RPC. All go to the same catalogd.
     CATALOG_CLIENT_RETRIES: u64 {
         name: "catalog_client_connection_num_retries",
         unit: Plain,
@@ -196,7 +199,7 @@ key_table! {
         sweep: (1, 60),
         mechanism: "impala/coordinator",
     }
-    /// How long one may take; milliseconds. 0 is no limit.
+    /// Timeout for one catalog RPC attempt (milliseconds). 0 disables the timeout.
     CATALOG_CLIENT_TIMEOUT: SimDuration {
         name: "catalog_client_rpc_timeout_ms",
         unit: Millis,
@@ -205,7 +208,7 @@ key_table! {
         sweep: (s(5), s(36_000)),
         mechanism: "impala/coordinator",
     }
-    /// Pause between two of them; milliseconds.
+    /// Delay between catalog RPC attempts (milliseconds).
     CATALOG_CLIENT_RETRY_INTERVAL: SimDuration {
         name: "catalog_client_rpc_retry_interval_ms",
         unit: Millis,
@@ -213,7 +216,8 @@ key_table! {
         sweep: (ms(100), s(30)),
         mechanism: "impala/coordinator",
     }
-    /// Silence of a statestored after which a subscriber registers anew; seconds.
+    /// Time without contact with the statestored after which a subscriber registers again
+    /// (seconds).
     SUBSCRIBER_TIMEOUT: SimDuration {
         name: "statestore_subscriber_timeout_seconds",
         unit: Secs,
@@ -222,7 +226,8 @@ key_table! {
         sweep: (s(2), s(120)),
         mechanism: "impala/subscriber",
     }
-    /// Whether a coordinator fetches what it needs; else it is told all, as was stock up to 4.5.
+    /// Whether a coordinator fetches metadata on demand. If false, it receives the full catalog,
+    /// the default up to Impala 4.5.
     USE_LOCAL_CATALOG: bool {
         name: "use_local_catalog",
         unit: Plain,
@@ -230,7 +235,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "impala/catalogd",
     }
-    /// For whom a catalogd publishes: `minimal` for local catalogs, `full` for others, or `mixed`.
+    /// What a catalogd publishes: `minimal` for local catalog coordinators, `full` for the others,
+    /// or `mixed` for both.
     CATALOG_TOPIC_MODE: &'static str {
         name: "catalog_topic_mode",
         unit: Plain,
@@ -238,7 +244,7 @@ key_table! {
         sweep: ("minimal", "mixed"),
         mechanism: "impala/catalogd",
     }
-    /// Attempts of one registration.
+    /// Number of connection attempts per registration with the statestored.
     SUBSCRIBER_CNXN_ATTEMPTS: u64 {
         name: "statestore_subscriber_cnxn_attempts",
         unit: Plain,
@@ -246,7 +252,7 @@ key_table! {
         sweep: (1, 60),
         mechanism: "impala/subscriber",
     }
-    /// Pause between two of them; milliseconds.
+    /// Delay between registration attempts (milliseconds).
     SUBSCRIBER_CNXN_RETRY_INTERVAL: SimDuration {
         name: "statestore_subscriber_cnxn_retry_interval_ms",
         unit: Millis,
@@ -254,7 +260,8 @@ key_table! {
         sweep: (ms(100), s(30)),
         mechanism: "impala/subscriber",
     }
-    /// How long after a return of the statestore nobody is taken for gone; milliseconds.
+    /// Grace period after statestore recovery during which no daemon is treated as failed
+    /// (milliseconds).
     RECOVERY_GRACE_PERIOD: SimDuration {
         name: "statestore_subscriber_recovery_grace_period_ms",
         unit: Millis,
@@ -262,8 +269,8 @@ key_table! {
         sweep: (s(0), s(120)),
         mechanism: "impala/subscriber",
     }
-    /// Who keeps the list of members: `statestore`, or the daemons among themselves by `swim` or
-    /// `phi`, which no release of Impala can.
+    /// Membership protocol: `statestore`, or gossip with `swim` or `phi`. No Impala release
+    /// supports gossip.
     HADR_MEMBERSHIP: &'static str {
         name: "hadr.membership",
         unit: Plain,
@@ -271,7 +278,7 @@ key_table! {
         sweep: ("statestore", "swim"),
         mechanism: "impala/gossip",
     }
-    /// How often each daemon asks another one whether it lives.
+    /// Interval at which each daemon probes a peer (milliseconds).
     HADR_SWIM_PROBE_INTERVAL: SimDuration {
         name: "hadr.swim.probe-interval",
         unit: Millis,
@@ -280,7 +287,7 @@ key_table! {
         sweep: (ms(600), s(5)),
         mechanism: "impala/gossip",
     }
-    /// For how many such periods a suspected daemon may say that it lives.
+    /// Number of probe intervals in which a suspected daemon can refute the suspicion.
     HADR_SWIM_SUSPICION_MULT: u64 {
         name: "hadr.swim.suspicion-mult",
         unit: Plain,
@@ -288,7 +295,7 @@ key_table! {
         sweep: (2, 10),
         mechanism: "impala/gossip",
     }
-    /// How many nines it takes to believe that a silent daemon is dead.
+    /// Phi value at which the accrual failure detector declares a daemon dead.
     HADR_PHI_CONVICT_THRESHOLD: u64 {
         name: "hadr.phi.convict-threshold",
         unit: Plain,
@@ -296,7 +303,7 @@ key_table! {
         sweep: (5, 16),
         mechanism: "impala/gossip",
     }
-    /// Whether a coordinator gives no work to executors that it could not reach.
+    /// Whether a coordinator stops scheduling work on unreachable executors.
     BLACKLISTING_ENABLED: bool {
         name: "blacklisting_enabled",
         unit: Plain,
@@ -304,7 +311,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "impala/blacklist",
     }
-    /// Queries that may run at a time, of all coordinators together; negative: any number.
+    /// Maximum concurrent queries across all coordinators. A negative value means unlimited.
     DEFAULT_POOL_MAX_REQUESTS: &'static str {
         name: "default_pool_max_requests",
         unit: Plain,
@@ -312,7 +319,7 @@ key_table! {
         sweep: ("1", "100"),
         mechanism: "impala/admission",
     }
-    /// How many may wait until they are fewer; whoever comes then is sent away.
+    /// Maximum number of queued queries. Further queries are rejected.
     DEFAULT_POOL_MAX_QUEUED: u64 {
         name: "default_pool_max_queued",
         unit: Plain,
@@ -320,7 +327,7 @@ key_table! {
         sweep: (1, 1_000),
         mechanism: "impala/admission",
     }
-    /// How long one waits before it fails; milliseconds.
+    /// Time after which a query in the admission queue fails (milliseconds).
     QUEUE_WAIT_TIMEOUT: SimDuration {
         name: "queue_wait_timeout_ms",
         unit: Millis,
@@ -328,7 +335,7 @@ key_table! {
         sweep: (s(1), s(600)),
         mechanism: "impala/admission",
     }
-    /// Whether a statement that changes a table ends when all coordinators know it. A query option.
+    /// Query option: whether a DDL statement waits until all coordinators have its change.
     SYNC_DDL: bool {
         name: "sync_ddl",
         unit: Plain,
@@ -336,7 +343,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "impala/catalogd",
     }
-    /// Whether a query that failed with an executor is tried once more. A query option.
+    /// Query option: whether a query is retried once after an executor failure.
     RETRY_FAILED_QUERIES: bool {
         name: "retry_failed_queries",
         unit: Plain,
@@ -344,7 +351,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "impala/coordinator",
     }
-    /// How long an executor goes on to report; a coordinator waits for a fifth longer; seconds.
+    /// Time for which an executor retries status reports (seconds). The coordinator waits 20%
+    /// longer.
     STATUS_REPORT_MAX_RETRY: SimDuration {
         name: "status_report_max_retry_s",
         unit: Secs,
@@ -353,7 +361,7 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "impala/coordinator",
     }
-    /// How long a coordinator waits until an executor has taken its fragment; milliseconds.
+    /// Time that a coordinator waits for an executor to accept a fragment (milliseconds).
     BACKEND_CLIENT_TIMEOUT: SimDuration {
         name: "backend_client_rpc_timeout_ms",
         unit: Millis,
@@ -362,7 +370,8 @@ key_table! {
         sweep: (s(10), s(600)),
         mechanism: "impala/coordinator",
     }
-    /// The lease of a statestored whose list is in ZooKeeper, which no release of Impala can.
+    /// Lease duration of a statestored that stores membership in ZooKeeper (milliseconds). No
+    /// Impala release supports this design.
     HADR_STATESTORED_LEASE: SimDuration {
         name: "hadr.statestored.lease",
         unit: Millis,
@@ -371,7 +380,7 @@ key_table! {
         sweep: (s(4), s(40)),
         mechanism: "impala/statestore-shared",
     }
-    /// From the start of a statestored to its open port.
+    /// Time from statestored start until its port is open (milliseconds).
     HADR_STATESTORED_START: SimDuration {
         name: "hadr.statestored.start",
         unit: Millis,
@@ -379,7 +388,7 @@ key_table! {
         sweep: (s(0), s(60)),
         mechanism: "impala/start",
     }
-    /// From the start of a catalogd to its open port.
+    /// Time from catalogd start until its port is open (milliseconds).
     HADR_CATALOGD_START: SimDuration {
         name: "hadr.catalogd.start",
         unit: Millis,
@@ -387,7 +396,7 @@ key_table! {
         sweep: (s(0), s(120)),
         mechanism: "impala/start",
     }
-    /// From the start of an impalad to its open ports.
+    /// Time from impalad start until its ports are open (milliseconds).
     HADR_IMPALAD_START: SimDuration {
         name: "hadr.impalad.start",
         unit: Millis,
@@ -395,7 +404,7 @@ key_table! {
         sweep: (s(0), s(120)),
         mechanism: "impala/start",
     }
-    /// Work of a fragment on its executor.
+    /// Execution time of one query fragment (milliseconds).
     HADR_FRAGMENT_WORK: SimDuration {
         name: "hadr.impalad.fragment-work",
         unit: Millis,

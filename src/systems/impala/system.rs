@@ -52,7 +52,8 @@ const ROLES: [RoleSpec; 4] = [
         family: "impala",
         client: None,
         grouped: false,
-        meaning: "tells the daemons of each other; of two, one is active",
+        meaning: "Impala statestore; distributes cluster membership; two form an active/standby \
+                  pair",
         build: statestored,
     },
     RoleSpec {
@@ -62,7 +63,7 @@ const ROLES: [RoleSpec; 4] = [
         family: "impala",
         client: None,
         grouped: false,
-        meaning: "an address of whichever statestored has the lease of a list in ZooKeeper",
+        meaning: "address of the statestored that holds the membership lease in ZooKeeper",
         build: |_, _| Ok(Box::new(Address)),
     },
     RoleSpec {
@@ -72,7 +73,8 @@ const ROLES: [RoleSpec; 4] = [
         family: "impala",
         client: None,
         grouped: false,
-        meaning: "asks the Metastore for all coordinators; of two, one is active",
+        meaning: "Impala catalog server; loads metadata for coordinators; two form an \
+                  active/standby pair",
         build: catalogd,
     },
     RoleSpec {
@@ -82,7 +84,7 @@ const ROLES: [RoleSpec; 4] = [
         family: "impala",
         client: None,
         grouped: false,
-        meaning: "an Impala daemon, which coordinates queries and executes fragments",
+        meaning: "Impala daemon; coordinates queries and executes fragments",
         build: impalad,
     },
 ];
@@ -91,100 +93,104 @@ const ROLES: [RoleSpec; 4] = [
 pub const ACTIVE: MarkSpec = MarkSpec {
     name: "statestore/active",
     ends_phase: Some("statestore election"),
-    meaning: "a statestored begins to serve",
+    meaning: "a statestored becomes active",
 };
 /// A member is taken off the list.
 pub const REMOVED: MarkSpec = MarkSpec {
     name: "statestore/removed",
     ends_phase: Some("membership removal"),
-    meaning: "a statestored takes a daemon off the list of members",
+    meaning: "a statestored removes a daemon from the cluster membership",
 };
 /// The same, where no statestored keeps the list.
 pub const GOSSIPED: MarkSpec = MarkSpec {
     name: "gossip/removed",
     ends_phase: Some("membership removal"),
-    meaning: "a daemon that gossips takes another one off its own list of members",
+    meaning: "a daemon removes a peer from its gossip membership list",
 };
 /// The active catalogd is given up.
 pub const CATALOGD_GONE: MarkSpec = MarkSpec {
     name: "statestore/catalogd-gone",
     ends_phase: Some("detection"),
-    meaning: "a statestored takes the active catalogd for dead, and names another one",
+    meaning: "a statestored declares the active catalogd dead and designates another",
 };
 /// A catalogd serves.
 pub const CATALOG_ACTIVE: MarkSpec = MarkSpec {
     name: "catalogd/serves",
     ends_phase: Some("event catch-up"),
-    meaning: "a catalogd that has become active begins to serve",
+    meaning: "a newly active catalogd starts serving",
 };
 /// An executor is given no work.
 pub const BLACKLISTED: MarkSpec = MarkSpec {
     name: "impala/blacklisted",
     ends_phase: Some("blacklisting"),
-    meaning: "a coordinator has found that it cannot reach an executor",
+    meaning: "a coordinator blacklists an unreachable executor",
 };
 
 /// The same.
 pub const RESET: NoteSpec = NoteSpec {
     name: "catalogd/reset",
-    phrase: "has listed all tables, and serves",
+    phrase: "reloaded the table list and started serving",
     headline: true,
 };
 /// A catalogd that has become active keeps what it knows.
 pub const CAUGHT_UP: NoteSpec = NoteSpec {
     name: "catalogd/catches-up",
-    phrase: "serves when it has applied event {0}",
+    phrase: "started catching up to Metastore event {0} before serving",
     headline: true,
 };
 /// A subscriber has failed.
 pub const GONE: NoteSpec =
-    NoteSpec { name: "statestore/gone", phrase: "takes {0p} for gone", headline: true };
+    NoteSpec { name: "statestore/gone", phrase: "marked {0p} as failed", headline: true };
 /// A member has failed, as one daemon sees it.
-pub const MISSES: NoteSpec =
-    NoteSpec { name: "gossip/gone", phrase: "misses {0p}", headline: false };
+pub const MISSES: NoteSpec = NoteSpec {
+    name: "gossip/gone",
+    phrase: "removed {0p} from its gossip membership list",
+    headline: false,
+};
 /// A standby has made up its mind.
 pub const TAKES_OVER: NoteSpec = NoteSpec {
     name: "statestore/takes-over",
-    phrase: "takes over: {0} of {1} subscribers do not hear the active statestored",
+    phrase: "took over: {0} of {1} subscribers lost contact with the active statestored",
     headline: true,
 };
 /// One of two active ones gives way.
 pub const YIELDS: NoteSpec = NoteSpec {
     name: "statestore/yields",
-    phrase: "gives way until its peer has said who is active",
+    phrase: "stepped down until its peer confirms which statestored is active",
     headline: false,
 };
 /// An executor gets no work.
 pub const BLACKLISTS: NoteSpec =
-    NoteSpec { name: "impala/blacklists", phrase: "blacklists {0p}", headline: true };
+    NoteSpec { name: "impala/blacklists", phrase: "blacklisted {0p}", headline: true };
 /// An audit has found partitions that point at nothing: metadata are newer than data.
 pub const WITHOUT_FILE: NoteSpec = NoteSpec {
     name: "sql-insert/without-file",
-    phrase: "finds {0} partitions whose files are gone",
+    phrase: "found {0} partitions with missing files",
     headline: true,
 };
 /// It has found files at which nothing points: data are newer than metadata.
 pub const WITHOUT_PARTITION: NoteSpec = NoteSpec {
     name: "sql-insert/without-partition",
-    phrase: "finds {0} files that no partition points at",
+    phrase: "found {0} files that belong to no partition",
     headline: true,
 };
 /// Queries end with a daemon.
 pub const CANCELLED: NoteSpec = NoteSpec {
     name: "impala/cancelled",
-    phrase: "cancels {0} queries on daemons that are gone",
+    phrase: "cancelled {0} queries running on failed daemons",
     headline: true,
 };
 
 const INVALIDATE: CommandSpec = CommandSpec {
     name: "invalidate-metadata",
-    meaning: "IMPALAD: has the catalogd forget all tables, by way of this daemon",
+    meaning: "IMPALAD: runs INVALIDATE METADATA on this daemon; the catalogd discards all table \
+              metadata",
     aimed: false,
     tried: (IMPALAD, &[]),
     give: |world, population, arguments| {
-        let [name] = arguments else { return Err("expected an impalad".to_string()) };
+        let [name] = arguments else { return Err("expected the name of one impalad".to_string()) };
         let daemon = population.of_role(IMPALAD).find(|daemon| daemon.name == *name);
-        let daemon = daemon.ok_or_else(|| format!("no impalad is called {name}"))?;
+        let daemon = daemon.ok_or_else(|| format!("unknown impalad {name}"))?;
         Ok(world.command::<ImpalaAdmin>(daemon.process, ImpalaCommand::InvalidateMetadata))
     },
 };
@@ -204,47 +210,47 @@ pub const SYSTEM: System = System {
         InterfaceSpec {
             name: "StatestoreService",
             kinds: StatestoreService::KINDS,
-            meaning: "a daemon that registers with a statestored",
+            meaning: "between a registering daemon and a statestored",
         },
         InterfaceSpec {
             name: "StatestoreSubscriber",
             kinds: StatestoreSubscriber::KINDS,
-            meaning: "a statestored and the daemons that have registered",
+            meaning: "between a statestored and its subscribers",
         },
         InterfaceSpec {
             name: "StatestoreHaService",
             kinds: StatestoreHaService::KINDS,
-            meaning: "two statestoreds",
+            meaning: "between two statestoreds",
         },
         InterfaceSpec {
             name: "GossipService",
             kinds: GossipService::KINDS,
-            meaning: "impalads that keep the list of members among themselves",
+            meaning: "between impalads, for gossip membership",
         },
         InterfaceSpec {
             name: "CatalogService",
             kinds: CatalogService::KINDS,
-            meaning: "an impalad and the catalogd",
+            meaning: "between an impalad and the catalogd",
         },
         InterfaceSpec {
             name: "ControlService",
             kinds: ControlService::KINDS,
-            meaning: "impalads among themselves",
+            meaning: "between impalads, for query execution",
         },
         InterfaceSpec {
             name: "ImpalaHiveServer2",
             kinds: ImpalaHiveServer2::KINDS,
-            meaning: "an impalad and its clients",
+            meaning: "between a client and an impalad",
         },
         InterfaceSpec {
             name: "ImpalaAdmin",
             kinds: ImpalaAdmin::KINDS,
-            meaning: "an operator and an impalad",
+            meaning: "between an operator and an impalad",
         },
         InterfaceSpec {
             name: "SqlClientAdmin",
             kinds: &["stop-load", "audit"],
-            meaning: "whoever runs a scenario and its SQL clients",
+            meaning: "between the simulator and its SQL clients",
         },
     ]],
     sections: &[KeySection {
@@ -259,7 +265,7 @@ pub const SYSTEM: System = System {
     sizes: &[&[SizeSpec {
         name: CATALOG_TABLES,
         default: 10_000,
-        meaning: "tables that a catalogd lists before it serves",
+        meaning: "number of tables that a catalogd lists before it starts serving",
     }]],
     marks: &[&[ACTIVE, REMOVED, GOSSIPED, CATALOGD_GONE, CATALOG_ACTIVE, BLACKLISTED]],
     notes: &[
@@ -274,19 +280,19 @@ pub const SYSTEM: System = System {
             name: "busiest-impalad",
             of: IMPALAD,
             who: Who::Busiest,
-            meaning: "the impalad with most connections of others",
+            meaning: "the impalad with the most incoming connections",
         },
         SelectorSpec {
             name: "active-statestored",
             of: STATESTORED,
             who: Who::Holds(Role::Active),
-            meaning: "a statestored that serves",
+            meaning: "a statestored that considers itself active",
         },
         SelectorSpec {
             name: "active-catalogd",
             of: CATALOGD,
             who: Who::Holds(Role::Active),
-            meaning: "a catalogd that holds itself for the active one",
+            meaning: "a catalogd that considers itself active",
         },
     ]],
     commands: &[&[INVALIDATE]],
@@ -329,7 +335,10 @@ fn backup(build: &Build<'_>, placed: &Placed) -> Result<Backup, String> {
     let servers = build.population.serving_or_first(ZOOKEEPER, placed.group.as_deref());
     let servers: Vec<_> = servers.iter().map(|server| (server.process, ZOOKEEPER_PORT)).collect();
     if servers.is_empty() {
-        return Err("no ZooKeeper server to keep the list".to_owned());
+        return Err(
+            "it requires a ZooKeeper server to store the membership; add one to the scenario"
+                .to_owned(),
+        );
     }
     let session_timeout = placed.config.get(keys::HADR_STATESTORED_LEASE);
     Ok(Backup::Lease(
@@ -340,12 +349,12 @@ fn backup(build: &Build<'_>, placed: &Placed) -> Result<Backup, String> {
 
 fn statestored(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     if 2 < peers(STATESTORED, build, placed).len() {
-        return Err("at most two statestoreds, one active".to_owned());
+        return Err("at most two statestoreds are supported (active and standby)".to_owned());
     }
     let backup = backup(build, placed)?;
     let catalogds = peers(CATALOGD, build, placed).len();
     if 2 < catalogds {
-        return Err("at most two catalogds, one active".to_owned());
+        return Err("at most two catalogds are supported (active and standby)".to_owned());
     }
     let rules = rules(build);
     let resource = resource(STATESTORED, build, placed);
@@ -357,7 +366,7 @@ fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let thousands = build.size(CATALOG_TABLES).div_ceil(1_000);
     // It reads the same hive-site.xml as the Metastores.
     let hive = build.population.of_role(METASTORE).next().map(|first| first.config.clone());
-    let hive = hive.ok_or("no Metastore to ask")?;
+    let hive = hive.ok_or("it requires a Metastore; add one to the scenario")?;
     let count = |key| usize::try_from(placed.config.get(key)).expect("threads are few").max(1);
     let options = catalogd::Options {
         resource: resource(CATALOGD, build, placed),
@@ -377,7 +386,9 @@ fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let registration = subscriber::Options::read(&placed.config, rules(build));
     let subscriber = match statestoreds(build, placed)[..] {
         [] if 1 < peers(CATALOGD, build, placed).len() => {
-            return Err("of two catalogds, a statestored makes one active".to_owned());
+            return Err("two catalogds require a statestored to choose the active one; add a \
+                     statestored"
+                .to_owned());
         }
         [] => Subscriber::alone(registration, Some(placed.process)),
         ref statestoreds => Subscriber::new(registration, statestoreds, true),
@@ -398,7 +409,9 @@ fn has_full_topic(build: &Build<'_>, placed: &Placed) -> Result<bool, String> {
             ));
         }
         if !is_local && statestoreds(build, placed).is_empty() {
-            return Err(format!("{has}: its tables come by a statestored, and there is none"));
+            return Err(format!(
+                "{has}, which requires a statestored to deliver metadata; add one"
+            ));
         }
     }
     Ok(mode != "minimal")
@@ -410,7 +423,7 @@ fn impalad(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let gossip = Gossip::read(&placed.config, others)?;
     let registration = subscriber::Options::read(&placed.config, rules(build));
     let subscriber = match (&statestoreds(build, placed)[..], &gossip) {
-        ([], None) => return Err("no statestored to register with".to_owned()),
+        ([], None) => return Err("it requires a statestored; add one to the scenario".to_owned()),
         ([], Some(_)) => {
             let catalogd = peers(CATALOGD, build, placed).first().copied();
             Subscriber::alone(registration, catalogd)

@@ -62,7 +62,7 @@ impl<I: Interface> Director<I> {
         let scheduler = match config.get(keys::LB_ALGO).as_str() {
             "rr" => Scheduler::RoundRobin,
             "lc" | "wlc" => Scheduler::LeastConnections,
-            other => return Err(format!("lb_algo is rr, lc or wlc, not {other}")),
+            other => return Err(format!("lb_algo must be rr, lc or wlc, not {other}")),
         };
         let delay_loop = config.get(keys::DELAY_LOOP);
         let patience = Patience {

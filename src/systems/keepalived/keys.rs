@@ -16,7 +16,7 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// From one advertisement to the next; seconds.
+    /// Interval between VRRP advertisements (seconds).
     ADVERT_INT: SimDuration {
         name: "advert_int",
         unit: Secs,
@@ -25,7 +25,8 @@ key_table! {
         sweep: (s(1), s(20)),
         mechanism: "keepalived/vrrp",
     }
-    /// Who has more takes the address back when it returns; 1 to 254.
+    /// VRRP priority, from 1 to 254. A returning host with a higher priority takes the virtual IP
+    /// back.
     PRIORITY: u64 {
         name: "priority",
         unit: Plain,
@@ -33,7 +34,7 @@ key_table! {
         sweep: (1, 254),
         mechanism: "keepalived/vrrp",
     }
-    /// Whether the address stays where it is when somebody with more priority returns.
+    /// Whether the virtual IP stays on its current host when a host with a higher priority returns.
     NOPREEMPT: bool {
         name: "nopreempt",
         unit: Plain,
@@ -41,7 +42,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "keepalived/vrrp",
     }
-    /// How long somebody with more priority leaves it there all the same; seconds.
+    /// Delay before a host with a higher priority takes the virtual IP back (seconds).
     PREEMPT_DELAY: SimDuration {
         name: "preempt_delay",
         unit: Secs,
@@ -49,7 +50,7 @@ key_table! {
         sweep: (s(0), s(60)),
         mechanism: "keepalived/vrrp",
     }
-    /// From one check of the server to the next; seconds. The check is a connect to its port.
+    /// Interval between health checks, which connect to the server's port (seconds).
     SCRIPT_INTERVAL: SimDuration {
         name: "vrrp_script interval",
         unit: Secs,
@@ -58,7 +59,7 @@ key_table! {
         sweep: (s(1), s(30)),
         mechanism: "keepalived/checks",
     }
-    /// Failed checks in a row after which the address is given up.
+    /// Consecutive failed checks before the host releases the virtual IP.
     SCRIPT_FALL: u64 {
         name: "vrrp_script fall",
         unit: Plain,
@@ -66,7 +67,8 @@ key_table! {
         sweep: (1, 10),
         mechanism: "keepalived/checks",
     }
-    /// Whether a script watches the server on its host; else the address stays with a dead one.
+    /// Whether a script monitors the local server. If false, the host keeps the virtual IP when its
+    /// server fails.
     TRACK_SCRIPT: bool {
         name: "track_script",
         unit: Plain,
@@ -74,7 +76,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "keepalived/checks",
     }
-    /// Good checks in a row after which a host takes part again.
+    /// Consecutive successful checks before the host is eligible for the virtual IP again.
     SCRIPT_RISE: u64 {
         name: "vrrp_script rise",
         unit: Plain,
@@ -82,7 +84,7 @@ key_table! {
         sweep: (1, 10),
         mechanism: "keepalived/checks",
     }
-    /// Who gets a client: one server after the other (`rr`), or who has fewest (`lc`, `wlc`).
+    /// Load balancing algorithm: round robin (`rr`) or least connections (`lc`, `wlc`).
     LB_ALGO: &'static str {
         name: "lb_algo",
         unit: Plain,
@@ -90,8 +92,8 @@ key_table! {
         sweep: ("rr", "lc"),
         mechanism: "keepalived/lvs",
     }
-    /// From the end of a check of a real server to the next; seconds. A dead server gets clients
-    /// until then.
+    /// Delay between health checks of a real server (seconds). A failed server receives clients
+    /// until it is checked.
     DELAY_LOOP: SimDuration {
         name: "delay_loop",
         unit: Secs,
@@ -100,7 +102,7 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "keepalived/lvs",
     }
-    /// How long a real server may take to accept a check's connection; seconds.
+    /// Connect timeout for a health check of a real server (seconds).
     CONNECT_TIMEOUT: SimDuration {
         name: "connect_timeout",
         unit: Secs,
@@ -109,7 +111,7 @@ key_table! {
         sweep: (s(1), s(30)),
         mechanism: "keepalived/lvs",
     }
-    /// How often a check that failed is repeated before the server is taken out.
+    /// Retries of a failed health check before the server is removed.
     RETRY: u64 {
         name: "retry",
         unit: Plain,
@@ -117,7 +119,7 @@ key_table! {
         sweep: (0, 10),
         mechanism: "keepalived/lvs",
     }
-    /// How long a repetition waits; seconds.
+    /// Delay before retrying a failed health check (seconds).
     DELAY_BEFORE_RETRY: SimDuration {
         name: "delay_before_retry",
         unit: Secs,
@@ -125,7 +127,7 @@ key_table! {
         sweep: (s(1), s(30)),
         mechanism: "keepalived/lvs",
     }
-    /// Whether a real server gets clients only after its first good check.
+    /// Whether a real server receives clients only after its first successful check.
     ALPHA: bool {
         name: "alpha",
         unit: Plain,
@@ -133,8 +135,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "keepalived/lvs",
     }
-    /// Whether a server that fails its checks stays in the table with weight 0, so that who is
-    /// connected to it goes on.
+    /// Whether a failed server stays in the IPVS table with weight 0, which preserves its existing
+    /// connections.
     INHIBIT_ON_FAILURE: bool {
         name: "inhibit_on_failure",
         unit: Plain,
@@ -142,7 +144,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "keepalived/lvs",
     }
-    /// The Metastore that serves, alone, when fewer others than `quorum` do; `none`: nobody does.
+    /// Fallback Metastore that receives all traffic when fewer than `quorum` real servers are up.
+    /// `none` disables it.
     SORRY_SERVER: &'static str {
         name: "sorry_server",
         unit: Plain,
@@ -150,7 +153,7 @@ key_table! {
         sweep: ("none", "hms2"),
         mechanism: "keepalived/lvs",
     }
-    /// How many real servers there have to be; matters only to a `sorry_server`.
+    /// Minimum number of healthy real servers. Used only with `sorry_server`.
     QUORUM: u64 {
         name: "quorum",
         unit: Plain,
@@ -158,7 +161,8 @@ key_table! {
         sweep: (1, 3),
         mechanism: "keepalived/lvs",
     }
-    /// Whether directors tell each other of their connections, so that these outlive a failover.
+    /// Whether directors synchronize their connection tables, so that connections survive a
+    /// failover.
     LVS_SYNC_DAEMON: bool {
         name: "lvs_sync_daemon",
         unit: Plain,
@@ -166,8 +170,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "keepalived/lvs",
     }
-    /// What the director's kernel does with a packet for a server that was taken out: 0 drops it
-    /// without a word, 1 resets the connection. A sysctl, not a keyword of keepalived.
+    /// How the director handles a packet for a removed server: 0 drops it silently, 1 resets the
+    /// connection. This is a sysctl, not a keepalived keyword.
     EXPIRE_NODEST_CONN: u64 {
         name: "net.ipv4.vs.expire_nodest_conn",
         unit: Plain,

@@ -28,7 +28,7 @@ const ROLES: [RoleSpec; 3] = [
         family: "keepalived",
         client: None,
         grouped: false,
-        meaning: "a virtual address that one Metastore's host has; clients call it alone",
+        meaning: "virtual IP held by one Metastore host; clients use only this address",
         build: |_, _| Ok(Box::new(Address)),
     },
     RoleSpec {
@@ -38,7 +38,7 @@ const ROLES: [RoleSpec; 3] = [
         family: "keepalived",
         client: None,
         grouped: false,
-        meaning: "keepalived: gives the Metastores' address to a host whose Metastore answers",
+        meaning: "keepalived; assigns the virtual IP to a host with a healthy Metastore",
         build: daemon,
     },
     RoleSpec {
@@ -48,8 +48,8 @@ const ROLES: [RoleSpec; 3] = [
         family: "keepalived",
         client: None,
         grouped: false,
-        meaning: "keepalived with LVS before all Metastores of its group; clients call it alone. \
-                  Several share a metastore-address",
+        meaning: "LVS director (keepalived) that routes all client traffic to its group's \
+                  Metastores; several directors share a metastore-address",
         build: director,
     },
 ];
@@ -58,20 +58,20 @@ const ROLES: [RoleSpec; 3] = [
 pub const TAKEN: MarkSpec = MarkSpec {
     name: "vrrp/master",
     ends_phase: Some("address takeover"),
-    meaning: "a host takes a virtual address",
+    meaning: "a host acquires a virtual IP",
 };
 /// The same, for people.
 pub const MASTER: NoteSpec =
-    NoteSpec { name: "vrrp/master", phrase: "takes the virtual address", headline: true };
+    NoteSpec { name: "vrrp/master", phrase: "acquired the virtual IP", headline: true };
 /// It has it no longer.
 pub const BACKUP: NoteSpec =
-    NoteSpec { name: "vrrp/backup", phrase: "gives the virtual address up", headline: true };
+    NoteSpec { name: "vrrp/backup", phrase: "released the virtual IP", headline: true };
 /// A real server is left out.
 pub const REAL_SERVER_DOWN: NoteSpec =
-    NoteSpec { name: "lvs/down", phrase: "takes {0p} for down", headline: true };
+    NoteSpec { name: "lvs/down", phrase: "marked {0p} DOWN (health check failed)", headline: true };
 /// It takes part again.
 pub const REAL_SERVER_UP: NoteSpec =
-    NoteSpec { name: "lvs/up", phrase: "takes {0p} for up again", headline: true };
+    NoteSpec { name: "lvs/up", phrase: "marked {0p} UP (health check passed)", headline: true };
 
 /// Keepalived.
 pub const SYSTEM: System = System {
@@ -81,7 +81,7 @@ pub const SYSTEM: System = System {
     interfaces: &[&[InterfaceSpec {
         name: "VRRP",
         kinds: &["advertisement"],
-        meaning: "keepalived on one host and on the others",
+        meaning: "between keepalived instances",
     }]],
     sections: &[KeySection {
         name: "keepalived",
@@ -118,13 +118,15 @@ impl Process for Address {
 fn daemon(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let mut metastores = build.population.of_role(METASTORE);
     let server = metastores.find(|one| one.host == placed.host);
-    let server = server.ok_or("no Metastore on its host")?;
+    let server = server.ok_or("it must run on the same host as a Metastore")?;
     if build.population.of_role(DIRECTOR).next().is_some() {
-        return Err(format!("the address belongs to the directors ({DIRECTOR})"));
+        return Err(format!(
+            "{DIRECTOR} already manages the virtual IP; use only one of the two roles"
+        ));
     }
     let tracked = placed.config.get(keys::TRACK_SCRIPT).then_some(HMS_PORT);
     let daemon = vrrp(build, placed, (server.process, tracked));
-    Ok(Box::new(daemon.ok_or_else(|| format!("no {ADDRESS} to bring"))?))
+    Ok(Box::new(daemon.ok_or_else(|| format!("it requires a {ADDRESS}; add one to the scenario"))?))
 }
 
 /// Who brings the virtual address to a server, if there is one.
@@ -145,14 +147,14 @@ fn director(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let (sorry, real): (Vec<&Placed>, Vec<&Placed>) =
         metastores.into_iter().partition(|server| *server.name == *name);
     if real.is_empty() {
-        return Err(format!("no {METASTORE} behind it"));
+        return Err(format!("it has no backend; add a {METASTORE} to the scenario"));
     }
     if sorry.is_empty() && name != "none" {
-        return Err(format!("sorry_server {name} is no {METASTORE}"));
+        return Err(format!("sorry_server {name} is not a {METASTORE}"));
     }
     let vrrp = vrrp(build, placed, (placed.process, None));
     if vrrp.is_none() && 1 < build.population.of_role(DIRECTOR).count() {
-        return Err(format!("several directors need a {ADDRESS} to share"));
+        return Err(format!("multiple directors require a shared {ADDRESS}; add one"));
     }
     let servers = Servers {
         port: HMS_PORT,

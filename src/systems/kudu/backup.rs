@@ -23,13 +23,13 @@ use crate::systems::hdfs::api::copy_job::{CopyJob, JOB_PORT, JobMessage};
 /// A round is over.
 pub(super) const RESTORED: NoteSpec = NoteSpec {
     name: "kudu-backup/restored",
-    phrase: "the copy is as its source was {1s} s ago; {0} rows were new",
+    phrase: "copied {0} new rows; the target is {1s} s behind the source",
     headline: false,
 };
 /// It is not.
 pub(super) const FAILED: NoteSpec = NoteSpec {
     name: "kudu-backup/failed",
-    phrase: "a round has failed; the next one begins where it began",
+    phrase: "backup run failed; the next run will retry from the same point",
     headline: true,
 };
 

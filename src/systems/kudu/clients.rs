@@ -30,7 +30,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         family: "kudu",
         client: Some(ClientSpec { stop_load, audit, audit_ended: AUDIT_ENDED }),
         grouped: false,
-        meaning: "a process whose threads share a client of Kudu",
+        meaning: "Kudu client shared by all threads of the process",
         build: client,
     },
     RoleSpec {
@@ -40,7 +40,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         family: "kudu",
         client: None,
         grouped: false,
-        meaning: "a name by which clients call a Kudu master, of this site or of another one day",
+        meaning: "DNS name for a Kudu master; can be redirected to another site",
         build: |_, _| Ok(Box::new(Address)),
     },
     RoleSpec {
@@ -50,7 +50,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         family: "kudu",
         client: None,
         grouped: false,
-        meaning: "a job that copies the rows of another Kudu to that of its group, now and then",
+        meaning: "job that periodically copies rows from another Kudu cluster to its own group's",
         build: backup,
     },
 ];
@@ -63,14 +63,14 @@ pub(super) const SERVICES: [ServiceSpec; 1] = [ServiceSpec {
     operations: &["upsert"],
     writes: true,
     last_phase: "client retry",
-    meaning: "rows that are written into a table of Kudu",
+    meaning: "row upserts into a Kudu table",
 }];
 
 /// What their timeline says.
 pub(super) const NOTES: [NoteSpec; 3] = [
     NoteSpec {
         name: "kudu-client/audit-ended",
-        phrase: "audit: {0} rows looked for, {1} absent, {2} not read",
+        phrase: "audit finished: {0} rows checked, {1} missing, {2} unreadable",
         headline: false,
     },
     RESTORED,
@@ -93,7 +93,7 @@ fn options(
 ) -> Result<KuduClientOptions, String> {
     let masters: Vec<ProcessId> = masters.into_iter().map(|master| master.process).collect();
     if masters.is_empty() {
-        return Err(format!("no {MASTER} to ask"));
+        return Err(format!("it requires a {MASTER}; add one to the scenario"));
     }
     let timeout = placed.config.get(keys::DEFAULT_RPC_TIMEOUT);
     let locations_live = placed.config.get(keys::TABLE_LOCATIONS_TTL);
@@ -109,7 +109,7 @@ fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let is_meant = |group: &Option<&str>| named.is_empty() || is_way_back || *group == Some(&named);
     let Some(source) = groups.filter(is_meant).find(|group| *group != own) else {
         let key = keys::HADR_KUDU_BACKUP_SOURCE.name;
-        return Err(format!("{key} names no other group of {MASTER}s"));
+        return Err(format!("{key} must name another group of {MASTER}s"));
     };
     let of = |group| build.population.of_group(MASTER, group).collect();
     let source = options(of(source), placed, SOURCE)?;
@@ -119,9 +119,11 @@ fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
 }
 
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let load = placed.load.as_ref().ok_or("a kudu-client has a load")?;
+    let load = placed.load.as_ref().ok_or("a kudu-client requires a load")?;
     if load.service != UPSERT || load.fresh {
-        return Err(format!("a kudu-client calls {UPSERT}, and keeps its connections"));
+        return Err(format!(
+            "a kudu-client supports only {UPSERT}, and does not support `fresh = true`"
+        ));
     }
     let group = placed.group.as_deref();
     let names = build.population.serving(NAME, group);

@@ -55,7 +55,12 @@ impl ConsensusOptions {
     ) -> Result<ConsensusOptions, String> {
         let heartbeat = config.get(keys::RAFT_HEARTBEAT_INTERVAL);
         let periods = config.get(keys::LEADER_FAILURE_MAX_MISSED_HEARTBEAT_PERIODS);
-        let wrong = || format!("leader_failure_max_missed_heartbeat_periods: {periods:?}");
+        let wrong = || {
+            format!(
+                "invalid leader_failure_max_missed_heartbeat_periods {periods:?}; expected a \
+                 number such as 3 or 2.5"
+            )
+        };
         let (whole, tenths) = periods.split_once('.').unwrap_or((&periods, "0"));
         let digit = |text: &str| text.parse::<u64>().map_err(|_| wrong());
         let tenths = 10 * digit(whole)? + digit(tenths.get(..1).unwrap_or("0"))?;
@@ -373,7 +378,8 @@ impl Consensus {
     /// Something is on the disk.
     pub(super) fn on_disk(&mut self, tag: Tag, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
         if outcome == DiskOutcome::Failed {
-            return ctx.exit("it cannot write its log"); // `CHECK_OK` on what the log says
+            // `CHECK_OK` on what the log says
+            return ctx.exit("could not write to the write-ahead log");
         }
         let tablet = Tablet::try_from(tag.arg).expect("a tablet");
         let Some(hosted) = self.replicas.get_mut(&tablet) else { return };

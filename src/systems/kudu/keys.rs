@@ -19,7 +19,7 @@ const fn ms(ms: u64) -> SimDuration {
 }
 
 key_table! {
-    /// How often a leader tells its followers that it is there; milliseconds.
+    /// Interval between a leader's heartbeats to its followers (milliseconds).
     RAFT_HEARTBEAT_INTERVAL: SimDuration {
         name: "raft_heartbeat_interval_ms",
         unit: Millis,
@@ -28,7 +28,7 @@ key_table! {
         sweep: (ms(50), s(5)),
         mechanism: "kudu/consensus",
     }
-    /// After how many missed heartbeats a leader is taken for dead; tenths are read.
+    /// Missed heartbeat periods before a leader is considered failed. Read to one decimal place.
     LEADER_FAILURE_MAX_MISSED_HEARTBEAT_PERIODS: &'static str {
         name: "leader_failure_max_missed_heartbeat_periods",
         unit: Plain,
@@ -37,7 +37,7 @@ key_table! {
         sweep: ("1.5", "20"),
         mechanism: "kudu/consensus",
     }
-    /// The longest pause between two elections; milliseconds.
+    /// Maximum backoff between elections (milliseconds).
     LEADER_FAILURE_EXP_BACKOFF_MAX_DELTA: SimDuration {
         name: "leader_failure_exp_backoff_max_delta_ms",
         unit: Millis,
@@ -45,7 +45,7 @@ key_table! {
         sweep: (s(1), s(120)),
         mechanism: "kudu/consensus",
     }
-    /// Whether somebody who misses its leader first asks whether it would be elected.
+    /// Whether a replica holds a pre-election before starting an election.
     RAFT_ENABLE_PRE_ELECTION: bool {
         name: "raft_enable_pre_election",
         unit: Plain,
@@ -53,7 +53,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "kudu/consensus",
     }
-    /// After how long a silence a replica is replaced; seconds.
+    /// Time after which an unresponsive replica is replaced (seconds).
     FOLLOWER_UNAVAILABLE_CONSIDERED_FAILED: SimDuration {
         name: "follower_unavailable_considered_failed_sec",
         unit: Secs,
@@ -62,7 +62,7 @@ key_table! {
         sweep: (s(30), s(3_600)),
         mechanism: "kudu/replacement",
     }
-    /// How long a server waits for another one's answer; milliseconds.
+    /// Timeout for consensus RPCs between servers (milliseconds).
     CONSENSUS_RPC_TIMEOUT: SimDuration {
         name: "consensus_rpc_timeout_ms",
         unit: Millis,
@@ -71,8 +71,7 @@ key_table! {
         sweep: (s(1), s(120)),
         mechanism: "kudu/consensus",
     }
-    /// Whether a write is on the disks of a majority, not only in their memory, when it is
-    /// acknowledged.
+    /// Whether a majority must sync a write to disk before it is acknowledged.
     LOG_FORCE_FSYNC_ALL: bool {
         name: "log_force_fsync_all",
         unit: Plain,
@@ -80,7 +79,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "kudu/log",
     }
-    /// Whether a vote is on a disk when it is given, even if writes are not.
+    /// Whether a vote is synced to disk before it is sent, even if writes are not synced.
     CMETA_FORCE_FSYNC: bool {
         name: "cmeta_force_fsync",
         unit: Plain,
@@ -88,7 +87,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "kudu/log",
     }
-    /// Replicas of each tablet.
+    /// Number of replicas per tablet.
     DEFAULT_NUM_REPLICAS: u64 {
         name: "default_num_replicas",
         unit: Plain,
@@ -97,8 +96,8 @@ key_table! {
         sweep: (1, 7),
         mechanism: "kudu/placement",
     }
-    /// The program that tells masters where a tablet server stands: with one, each rack is a
-    /// location; without, all are one.
+    /// Command that maps tablet servers to locations. If set, each rack is a location; otherwise
+    /// all servers share one.
     LOCATION_MAPPING_CMD: &'static str {
         name: "location_mapping_cmd",
         unit: Plain,
@@ -106,7 +105,7 @@ key_table! {
         sweep: ("", "/etc/kudu/location.sh"),
         mechanism: "kudu/placement",
     }
-    /// How often a tablet server tells the masters that it is there; milliseconds.
+    /// Interval between a tablet server's heartbeats to the masters (milliseconds).
     HEARTBEAT_INTERVAL: SimDuration {
         name: "heartbeat_interval_ms",
         unit: Millis,
@@ -115,7 +114,7 @@ key_table! {
         sweep: (ms(100), s(10)),
         mechanism: "kudu/heartbeats",
     }
-    /// How long it waits for their answer; milliseconds.
+    /// Timeout for a tablet server's heartbeat to a master (milliseconds).
     HEARTBEAT_RPC_TIMEOUT: SimDuration {
         name: "heartbeat_rpc_timeout_ms",
         unit: Millis,
@@ -124,7 +123,8 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "kudu/heartbeats",
     }
-    /// After how long a silence a tablet server gets no new replicas; milliseconds.
+    /// Time without a heartbeat after which a tablet server receives no new replicas
+    /// (milliseconds).
     TSERVER_UNRESPONSIVE_TIMEOUT: SimDuration {
         name: "tserver_unresponsive_timeout_ms",
         unit: Millis,
@@ -133,7 +133,7 @@ key_table! {
         sweep: (s(5), s(600)),
         mechanism: "kudu/placement",
     }
-    /// How long a client waits for a master's answer; milliseconds.
+    /// Timeout for a client's RPC to a master (milliseconds).
     DEFAULT_RPC_TIMEOUT: SimDuration {
         name: "default_rpc_timeout",
         unit: Millis,
@@ -142,8 +142,8 @@ key_table! {
         sweep: (s(2), s(180)),
         mechanism: "kudu/client",
     }
-    /// How long it tries to carry out an operation; milliseconds. 0, as in a bare session: as long
-    /// as it waits for a master. Impala, whose flag this is, says 180 s.
+    /// Total timeout for a client operation (milliseconds). 0 uses `default_rpc_timeout`, as an
+    /// unconfigured session does. This is an Impala flag, which Impala sets to 180 s.
     OPERATION_TIMEOUT: SimDuration {
         name: "kudu_operation_timeout_ms",
         unit: Millis,
@@ -151,7 +151,7 @@ key_table! {
         sweep: (s(2), s(180)),
         mechanism: "kudu/client",
     }
-    /// How long masters let a client remember where tablets are; milliseconds.
+    /// Time for which a client may cache tablet locations (milliseconds).
     TABLE_LOCATIONS_TTL: SimDuration {
         name: "table_locations_ttl_ms",
         unit: Millis,
@@ -159,8 +159,8 @@ key_table! {
         sweep: (s(5), s(3_600)),
         mechanism: "kudu/client",
     }
-    /// Group of servers whose rows are copied; empty: the other one. A job of this group itself is
-    /// the way back: it copies from the other one, when somebody asks. An operator's choice.
+    /// Source group of the Kudu backup. If empty, the other group is used. A job in the source
+    /// group itself performs failback: it copies from the other group on demand.
     HADR_KUDU_BACKUP_SOURCE: &'static str {
         name: "hadr.kudu-backup.source",
         unit: Plain,
@@ -168,7 +168,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "kudu/backup",
     }
-    /// From the beginning of one backup to that of the next; milliseconds; an operator's choice.
+    /// Interval between the starts of Kudu backups (milliseconds).
     HADR_KUDU_BACKUP_INTERVAL: SimDuration {
         name: "hadr.kudu-backup.interval",
         unit: Millis,
@@ -177,7 +177,8 @@ key_table! {
         sweep: (s(300), s(86_400)),
         mechanism: "kudu/backup",
     }
-    /// Longest time in which Spark starts, a third of it the shortest; milliseconds; assumption.
+    /// Maximum Spark job start-up time (milliseconds). The minimum is one third of it. The default
+    /// is an assumption.
     HADR_KUDU_BACKUP_START: SimDuration {
         name: "hadr.kudu-backup.start",
         unit: Millis,
@@ -185,7 +186,7 @@ key_table! {
         sweep: (s(0), s(600)),
         mechanism: "kudu/backup",
     }
-    /// From a server's start to its open ports.
+    /// Time from Kudu server start until its ports are open (milliseconds).
     HADR_START: SimDuration {
         name: "hadr.kudu.start",
         unit: Millis,

@@ -43,7 +43,7 @@ const ROLES: [RoleSpec; 2] = [
         family: "kudu",
         client: None,
         grouped: false,
-        meaning: "Kudu master: knows where tablets are, and replaces their replicas",
+        meaning: "Kudu master; tracks tablet locations and replaces failed replicas",
         build: master,
     },
     RoleSpec {
@@ -53,7 +53,7 @@ const ROLES: [RoleSpec; 2] = [
         family: "kudu",
         client: None,
         grouped: false,
-        meaning: "Kudu tablet server: keeps replicas of tablets, each a Raft group of its own",
+        meaning: "Kudu tablet server; stores tablet replicas, with one Raft group per tablet",
         build: tserver,
     },
 ];
@@ -62,46 +62,53 @@ const ROLES: [RoleSpec; 2] = [
 pub const ELECTED: MarkSpec = MarkSpec {
     name: "kudu/elected",
     ends_phase: Some("tablet election"),
-    meaning: "a replica of a tablet, or of the masters' catalog, begins to lead",
+    meaning: "a replica becomes leader of a tablet or of the masters' catalog",
 };
 
 /// Who leads what.
-pub const LEADS: NoteSpec =
-    NoteSpec { name: "kudu/leads", phrase: "leads tablet {0} in term {1}", headline: true };
+pub const LEADS: NoteSpec = NoteSpec {
+    name: "kudu/leads",
+    phrase: "became leader of tablet {0} in term {1}",
+    headline: true,
+};
 /// A replica is to take the place of one that has failed.
 pub const ADDS: NoteSpec =
-    NoteSpec { name: "kudu/adds", phrase: "adds {0p} to tablet {1}", headline: true };
+    NoteSpec { name: "kudu/adds", phrase: "added {0p} as a replica of tablet {1}", headline: true };
 /// One goes.
 pub const EVICTS: NoteSpec =
-    NoteSpec { name: "kudu/evicts", phrase: "removes {0p} from tablet {1}", headline: true };
+    NoteSpec { name: "kudu/evicts", phrase: "evicted {0p} from tablet {1}", headline: true };
 
 const SELECTORS: [SelectorSpec; 3] = [
     SelectorSpec {
         name: "tablet-leader",
         of: TSERVER,
         who: Who::Holds(Role::Leader),
-        meaning: "a tablet server that leads a tablet; the newest is the one elected last",
+        meaning: "a tablet server that leads a tablet (pick = \"newest\": most recently elected)",
     },
     SelectorSpec {
         name: "leading-kudu-master",
         of: MASTER,
         who: Who::Holds(Role::Leader),
-        meaning: "the Kudu master that leads the others",
+        meaning: "the leader Kudu master",
     },
     SelectorSpec {
         name: "kudu-tserver-majority",
         of: TSERVER,
         who: Who::Majority,
-        meaning: "the smallest number of tablet servers that is a majority",
+        meaning: "the smallest majority of tablet servers",
     },
 ];
 
 const SIZES: [SizeSpec; 2] = [
-    SizeSpec { name: TABLETS, default: 4, meaning: "tablets of the table that Kudu's clients use" },
+    SizeSpec {
+        name: TABLETS,
+        default: 4,
+        meaning: "number of tablets in the table that Kudu clients use",
+    },
     SizeSpec {
         name: TABLET_BYTES,
         default: 1 << 30,
-        meaning: "bytes that travel when a replica of a tablet is copied",
+        meaning: "bytes transferred when a tablet replica is copied",
     },
 ];
 
@@ -114,22 +121,22 @@ pub const SYSTEM: System = System {
         InterfaceSpec {
             name: "TabletServerService",
             kinds: &wire::TABLET_KINDS,
-            meaning: "a Kudu tablet server and its clients",
+            meaning: "between a client and a Kudu tablet server",
         },
         InterfaceSpec {
             name: "MasterService",
             kinds: &wire::MASTER_KINDS,
-            meaning: "a Kudu master and clients",
+            meaning: "between a client and a Kudu master",
         },
         InterfaceSpec {
             name: "ConsensusService",
             kinds: &consensus_api::KINDS,
-            meaning: "Kudu's tablet servers and masters among each other",
+            meaning: "between Kudu servers (tablet servers and masters)",
         },
         InterfaceSpec {
             name: "KuduClientAdmin",
             kinds: &["stop-load", "audit"],
-            meaning: "whoever runs a scenario and its Kudu clients",
+            meaning: "between the simulator and its Kudu clients",
         },
     ]],
     sections: &[KeySection {
@@ -159,7 +166,7 @@ pub const SYSTEM: System = System {
 /// As many as can be told apart.
 pub(super) fn tablets(size: u64) -> Result<u32, String> {
     let tablets = u32::try_from(size).ok().filter(|_| (1..=TABLETS_MAX).contains(&size));
-    tablets.ok_or_else(|| format!("{TABLETS}: from 1 to {TABLETS_MAX}"))
+    tablets.ok_or_else(|| format!("{TABLETS} must be between 1 and {TABLETS_MAX}"))
 }
 
 /// What replicas are made with, in whichever process.
@@ -187,7 +194,10 @@ fn master(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     };
     if catalog.tservers.len() < catalog.replicas {
         let (has, wants) = (catalog.tservers.len(), catalog.replicas);
-        return Err(format!("{has} tablet servers, {wants} replicas of each tablet"));
+        return Err(format!(
+            "{has} tablet servers cannot hold {wants} replicas of each tablet; add servers or \
+                 change default_num_replicas"
+        ));
     }
     Ok(Box::new(Master::new(MasterOptions {
         consensus: consensus(build, placed)?,

@@ -15,8 +15,8 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// Whether servers are checked at all (`check` behind a `server`): yes or no. Upstream checks
-    /// none unless it is said; every example says it.
+    /// Whether servers are health-checked (`check` on a `server` line): yes or no. Real HAProxy
+    /// runs no checks unless this is set.
     CHECK: &'static str {
         name: "check",
         unit: Plain,
@@ -24,8 +24,8 @@ key_table! {
         sweep: ("no", "yes"),
         mechanism: "proxy/checks",
     }
-    /// Whether a check of a database asks a program beside it if that one is the primary (`option
-    /// httpchk`, with `clustercheck` or Patroni behind it): yes or no. Else a connect is enough.
+    /// Whether a database health check asks an agent if the server is the primary (`option httpchk`
+    /// with `clustercheck` or Patroni): yes or no. With no, a TCP connection is enough to pass.
     HTTPCHK: &'static str {
         name: "httpchk",
         unit: Plain,
@@ -33,7 +33,7 @@ key_table! {
         sweep: ("no", "yes"),
         mechanism: "proxy/checks",
     }
-    /// From the end of a health check to the next; milliseconds.
+    /// Interval between health checks (milliseconds).
     INTER: SimDuration {
         name: "inter",
         unit: Millis,
@@ -42,7 +42,7 @@ key_table! {
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "proxy/checks",
     }
-    /// Failed checks in a row after which a server is down.
+    /// Consecutive failed checks before a server is marked DOWN.
     FALL: u64 {
         name: "fall",
         unit: Plain,
@@ -50,7 +50,7 @@ key_table! {
         sweep: (1, 20),
         mechanism: "proxy/checks",
     }
-    /// Good checks in a row after which it is up again.
+    /// Consecutive successful checks before a server is marked UP.
     RISE: u64 {
         name: "rise",
         unit: Plain,
@@ -58,7 +58,7 @@ key_table! {
         sweep: (1, 20),
         mechanism: "proxy/checks",
     }
-    /// Further attempts to connect, one second apart if at the same server.
+    /// Number of connection retries. Retries to the same server are 1 s apart.
     RETRIES: u64 {
         name: "retries",
         unit: Plain,
@@ -66,7 +66,7 @@ key_table! {
         sweep: (0, 20),
         mechanism: "proxy/sessions",
     }
-    /// How long a connect to a server may take; milliseconds. 0 is no limit.
+    /// Timeout for connecting to a server (milliseconds). 0 disables the timeout.
     TIMEOUT_CONNECT: SimDuration {
         name: "timeout connect",
         unit: Millis,
@@ -75,7 +75,7 @@ key_table! {
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "proxy/sessions",
     }
-    /// How long a client may be silent before its session is closed; milliseconds, 0: for ever.
+    /// Client inactivity after which the session is closed (milliseconds). 0 disables the timeout.
     TIMEOUT_CLIENT: SimDuration {
         name: "timeout client",
         unit: Millis,
@@ -83,7 +83,7 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "proxy/sessions",
     }
-    /// How long a server may be silent before its session is closed; milliseconds, 0: for ever.
+    /// Server inactivity after which the session is closed (milliseconds). 0 disables the timeout.
     TIMEOUT_SERVER: SimDuration {
         name: "timeout server",
         unit: Millis,
@@ -91,8 +91,7 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "proxy/sessions",
     }
-    /// Whether a client whose server cannot be reached is given another one (`option redispatch`):
-    /// yes or no.
+    /// Whether a failed connection is retried on another server (`option redispatch`): yes or no.
     REDISPATCH: &'static str {
         name: "redispatch",
         unit: Plain,
@@ -100,8 +99,8 @@ key_table! {
         sweep: ("no", "yes"),
         mechanism: "proxy/sessions",
     }
-    /// Servers that get clients only while all others are down (`backup` behind a `server`), the
-    /// first that is up alone: names of processes, with commas.
+    /// Comma-separated process names of backup servers (`backup` on a `server` line). The first
+    /// healthy one is used while all other servers are down.
     BACKUP: &'static str {
         name: "backup",
         unit: Plain,
@@ -109,7 +108,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "proxy/sessions",
     }
-    /// What happens to the clients of a server that is marked down: `none`, or `shutdown-sessions`.
+    /// Action on existing sessions when a server is marked DOWN: `none` or `shutdown-sessions`.
     ON_MARKED_DOWN: &'static str {
         name: "on-marked-down",
         unit: Plain,

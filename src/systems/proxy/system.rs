@@ -24,7 +24,7 @@ const ROLES: [RoleSpec; 3] = [
         family: "haproxy",
         client: None,
         grouped: false,
-        meaning: "HAProxy before all Metastores of its group; clients call it alone",
+        meaning: "HAProxy that routes all client traffic to its group's Metastores",
         build: |build, placed| {
             before::<ThriftHiveMetastore>((METASTORE, HMS_PORT), None, build, placed)
         },
@@ -36,8 +36,8 @@ const ROLES: [RoleSpec; 3] = [
         family: "haproxy",
         client: None,
         grouped: false,
-        meaning: "HAProxy before all impalads of its group, or of all; of a nameservice without \
-                  any, before those that have no balancer; clients call it alone",
+        meaning: "HAProxy that routes all client traffic to its group's impalads (no group: all \
+                  impalads; a nameservice without impalads: those with no other balancer)",
         build: |build, placed| {
             before::<ImpalaHiveServer2>((IMPALAD, HS2_PORT), None, build, placed)
         },
@@ -49,7 +49,7 @@ const ROLES: [RoleSpec; 3] = [
         family: "haproxy",
         client: None,
         grouped: false,
-        meaning: "HAProxy before all databases of its group; Metastores call it alone",
+        meaning: "HAProxy that routes all Metastore traffic to its group's databases",
         build: |build, placed| {
             let asks = placed.config.get(keys::HTTPCHK) == "yes";
             before((DATABASE, MYSQL_PORT), asks.then(is_primary), build, placed)
@@ -58,11 +58,14 @@ const ROLES: [RoleSpec; 3] = [
 ];
 
 /// A server is left out.
-pub const DOWN: NoteSpec =
-    NoteSpec { name: "proxy/down", phrase: "takes {0p} for down", headline: true };
+pub const DOWN: NoteSpec = NoteSpec {
+    name: "proxy/down",
+    phrase: "marked {0p} DOWN (health check failed)",
+    headline: true,
+};
 /// It takes part again.
 pub const UP: NoteSpec =
-    NoteSpec { name: "proxy/up", phrase: "takes {0p} for up again", headline: true };
+    NoteSpec { name: "proxy/up", phrase: "marked {0p} UP (health check passed)", headline: true };
 
 /// The load balancer.
 pub const SYSTEM: System = System {
@@ -72,7 +75,7 @@ pub const SYSTEM: System = System {
     interfaces: &[&[InterfaceSpec {
         name: "HaproxyStats",
         kinds: &["set server state maint", "set server state ready"],
-        meaning: "an operator and HAProxy",
+        meaning: "between an operator and HAProxy",
     }]],
     sections: &[KeySection {
         name: "haproxy",
@@ -126,11 +129,11 @@ fn before<I: Interface + Clone + Send>(
     }
     let servers: Vec<_> = servers.into_iter().map(|at| at.process).collect();
     if servers.is_empty() {
-        return Err(format!("no {role} behind it"));
+        return Err(format!("it has no backend; add at least one {role} to the scenario"));
     }
     let backups = placed.config.get(keys::BACKUP);
     let backups = backups.split(',').map(str::trim).filter(|name| !name.is_empty()).map(|name| {
-        let unknown = || format!("backup = \"{name}\" is no process's name");
+        let unknown = || format!("backup: unknown process \"{name}\"");
         population.named(name).map(|server| server.process).ok_or_else(unknown)
     });
     let options =

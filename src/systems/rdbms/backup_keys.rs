@@ -13,7 +13,7 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// Whether `mariadb-binlog` waits for more at the log's end, or is run each
+    /// Whether `mariadb-binlog` streams the log continuously. If false, it runs every
     /// `hadr.database-backup.log-interval`.
     STOP_NEVER: bool {
         name: "stop-never",
@@ -22,8 +22,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "rdbms/backup",
     }
-    /// From one FLUSH BINARY LOGS, after which complete files are fetched, to the next; seconds; an
-    /// operator's choice, by stock that of Amazon RDS.
+    /// Interval between log backups, which run FLUSH BINARY LOGS and fetch the completed files
+    /// (seconds). The default matches Amazon RDS.
     HADR_LOG_INTERVAL: SimDuration {
         name: "hadr.database-backup.log-interval",
         unit: Secs,
@@ -32,7 +32,7 @@ key_table! {
         sweep: (s(60), s(3_600)),
         mechanism: "rdbms/backup",
     }
-    /// From the beginning of one base backup to that of the next; seconds; an operator's choice.
+    /// Interval between the starts of base backups (seconds).
     HADR_BACKUP_INTERVAL: SimDuration {
         name: "hadr.database-backup.interval",
         unit: Secs,
@@ -41,7 +41,7 @@ key_table! {
         sweep: (s(3_600), s(604_800)),
         mechanism: "rdbms/backup",
     }
-    /// How many base backups are kept; an operator's choice.
+    /// Number of base backups to retain.
     HADR_BACKUPS_KEPT: u64 {
         name: "hadr.database-backup.kept",
         unit: Plain,
@@ -49,7 +49,8 @@ key_table! {
         sweep: (1, 35),
         mechanism: "rdbms/backup",
     }
-    /// What one thread of `mariabackup` copies in a second, there and back; bytes; assumption.
+    /// Backup and restore throughput of one `mariabackup` thread (bytes per second). The default is
+    /// an assumption.
     HADR_BACKUP_RATE: u64 {
         name: "hadr.database-backup.rate",
         unit: Bytes,
@@ -57,7 +58,7 @@ key_table! {
         sweep: (10_000_000, 1_000_000_000),
         mechanism: "rdbms/backup",
     }
-    /// Files of the database; bytes; assumption.
+    /// Total size of the database files (bytes). The default is an assumption.
     HADR_DATABASE_SIZE: u64 {
         name: "hadr.database.size",
         unit: Bytes,

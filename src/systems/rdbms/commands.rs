@@ -14,7 +14,7 @@ use crate::systems::{CommandSpec, Population};
 pub(super) const COMMANDS: [CommandSpec; 6] = [
     CommandSpec {
         name: "database-promote",
-        meaning: "DATABASE: applies what it has received, and accepts writes from then on",
+        meaning: "DATABASE: applies the transactions it has received, then accepts writes",
         aimed: false,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
@@ -23,15 +23,16 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     },
     CommandSpec {
         name: "database-demote",
-        meaning: "DATABASE SUCCESSOR: takes no more writes, and copies the other one from then on",
+        meaning: "DATABASE SUCCESSOR: makes DATABASE a read-only replica of SUCCESSOR",
         aimed: false,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
             let [name, successor] = arguments else {
-                return Err("expected a database server, and whom it copies then".to_string());
+                return Err("expected two database servers: the one to demote and its successor"
+                    .to_string());
             };
             if name == successor {
-                return Err(format!("{name} cannot copy itself"));
+                return Err(format!("{name} cannot replicate from itself"));
             }
             let successor = find(population, successor)?;
             let command = DatabaseCommand::Demote(successor);
@@ -40,7 +41,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     },
     CommandSpec {
         name: "database-force-members",
-        meaning: "DATABASE: goes on as a replication group of one, whatever the others do",
+        meaning: "DATABASE: forces a replication group with this server as its only member",
         aimed: false,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
@@ -49,7 +50,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     },
     CommandSpec {
         name: "database-damage",
-        meaning: "an application's mistake: a table loses all its rows, at the replicas too",
+        meaning: "deletes all rows of a table, on the replicas too (an application error)",
         aimed: true,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
@@ -59,21 +60,23 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     },
     CommandSpec {
         name: "database-restore",
-        meaning: "SPAN: the next start of each server takes so long, and gives it back as it was \
-                  before a table was lost by mistake",
+        meaning: "DURATION: restores each server at its next start to the state before \
+                  database-damage; that start takes DURATION",
         aimed: true,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
-            let [span] = arguments else { return Err("expected a span".to_string()) };
+            let [span] = arguments else {
+                return Err("expected one duration, such as 10m".to_string());
+            };
             let command = DatabaseCommand::Restore(parse_span(span, None)?);
             Ok(command_all(world, population, command))
         },
     },
     CommandSpec {
         name: "database-recover",
-        meaning: "DATABASE: stops it, and brings it back from its backup host as it was before a \
-                  table was lost by mistake, or else as far as the log was archived; servers \
-                  beside it copy it then",
+        meaning: "DATABASE: stops the server and restores it from its backup host, up to \
+                  database-damage or else to the end of the archived log; its peers then \
+                  replicate from it",
         aimed: false,
         tried: (DATABASE, &[]),
         give: recover,
@@ -124,5 +127,5 @@ fn command(
 
 fn find(population: &Population, name: &str) -> Result<ProcessId, String> {
     let database = population.named(name).filter(|placed| placed.role == DATABASE);
-    database.map(|placed| placed.process).ok_or_else(|| format!("{name} is no database server"))
+    database.map(|placed| placed.process).ok_or_else(|| format!("{name} is not a database server"))
 }

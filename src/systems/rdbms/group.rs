@@ -206,7 +206,7 @@ impl Node {
                 self.ends_session(conn, ctx);
             }
         } else if action == ExitAction::AbortServer {
-            ctx.exit("it could not join its group again");
+            ctx.exit("could not rejoin the replication group");
         }
     }
 

@@ -27,7 +27,8 @@ key_table! {
         sweep: ("OFF", "ON"),
         mechanism: "rdbms/semi-sync",
     }
-    /// How long a commit waits for a replica before nobody does any more; milliseconds.
+    /// Time that a commit waits for a replica before replication falls back to asynchronous
+    /// (milliseconds).
     SEMI_SYNC_TIMEOUT: SimDuration {
         name: "rpl_semi_sync_master_timeout",
         deprecated: &["rpl_semi_sync_source_timeout"],
@@ -37,7 +38,8 @@ key_table! {
         sweep: (s(1), s(3_600)),
         mechanism: "rdbms/semi-sync",
     }
-    /// When a commit waits for a replica: AFTER_COMMIT (others see it meanwhile) or AFTER_SYNC.
+    /// When a commit waits for a replica: AFTER_COMMIT (already visible to other sessions) or
+    /// AFTER_SYNC.
     SEMI_SYNC_WAIT_POINT: &'static str {
         name: "rpl_semi_sync_master_wait_point",
         deprecated: &["rpl_semi_sync_source_wait_point"],
@@ -46,7 +48,7 @@ key_table! {
         sweep: ("AFTER_COMMIT", "AFTER_SYNC"),
         mechanism: "rdbms/semi-sync",
     }
-    /// Whether a server that starts accepts no writes until somebody lets it: ON or OFF.
+    /// Whether a server starts in read-only mode: ON or OFF.
     READ_ONLY: &'static str {
         name: "read_only",
         unit: Plain,
@@ -54,7 +56,7 @@ key_table! {
         sweep: ("OFF", "ON"),
         mechanism: "rdbms/primary",
     }
-    /// How long a statement waits for a row that another transaction has locked; seconds.
+    /// Time that a statement waits for a row lock (seconds).
     LOCK_WAIT_TIMEOUT: SimDuration {
         name: "innodb_lock_wait_timeout",
         unit: Secs,
@@ -63,7 +65,7 @@ key_table! {
         sweep: (s(1), s(600)),
         mechanism: "rdbms/locks",
     }
-    /// How long a replica hears nothing before it connects anew; seconds.
+    /// Time without data from the source after which a replica reconnects (seconds).
     SLAVE_NET_TIMEOUT: SimDuration {
         name: "slave_net_timeout",
         deprecated: &["replica_net_timeout"],
@@ -74,7 +76,8 @@ key_table! {
         sweep: (s(4), s(3_600)),
         mechanism: "rdbms/replica",
     }
-    /// How long a replica waits after a failed connect (`MASTER_CONNECT_RETRY`); seconds.
+    /// Delay before a replica retries a failed connection, as set by `MASTER_CONNECT_RETRY`
+    /// (seconds).
     CONNECT_RETRY: SimDuration {
         name: "master_connect_retry",
         unit: Secs,
@@ -83,7 +86,8 @@ key_table! {
         sweep: (s(1), s(600)),
         mechanism: "rdbms/replica",
     }
-    /// After so many failed connects in a row it copies nothing until it is told to; 0: no limit.
+    /// Consecutive failed connections before replication stops and must be restarted. 0 means
+    /// unlimited.
     RETRY_COUNT: u64 {
         name: "master_retry_count",
         unit: Plain,
@@ -91,7 +95,7 @@ key_table! {
         sweep: (1, 100_000),
         mechanism: "rdbms/replica",
     }
-    /// A file of the binlog that has grown so large is followed by another one; bytes.
+    /// Size at which a binlog file is rotated (bytes).
     MAX_BINLOG_SIZE: u64 {
         name: "max_binlog_size",
         unit: Bytes,
@@ -99,7 +103,7 @@ key_table! {
         sweep: (4_096, 1_073_741_824),
         mechanism: "rdbms/backup",
     }
-    /// How old a file of the binlog is when the next rotation deletes it; 0: it is kept; seconds.
+    /// Age after which a binlog file is deleted at the next rotation (seconds). 0 keeps all files.
     BINLOG_EXPIRE: SimDuration {
         name: "binlog_expire_logs_seconds",
         unit: Secs,
@@ -108,7 +112,7 @@ key_table! {
         sweep: (s(60), s(2_592_000)),
         mechanism: "rdbms/backup",
     }
-    /// A name (a UUID) makes the servers members of one replication group; empty: there is none.
+    /// Name (a UUID) of the servers' replication group. Empty disables group replication.
     GROUP_NAME: &'static str {
         name: "group_replication_group_name",
         unit: Plain,
@@ -116,7 +120,7 @@ key_table! {
         sweep: ("", "a1b2c3d4-0000-4000-8000-00000000cafe"),
         mechanism: "rdbms/group",
     }
-    /// How long somebody is suspected before it is expelled from the group; seconds.
+    /// Time for which a member is suspected before it is expelled from the group (seconds).
     MEMBER_EXPEL_TIMEOUT: SimDuration {
         name: "group_replication_member_expel_timeout",
         unit: Secs,
@@ -125,7 +129,8 @@ key_table! {
         sweep: (s(0), s(3_600)),
         mechanism: "rdbms/group",
     }
-    /// How long a member that sees no majority waits before it gives up; 0: for ever; seconds.
+    /// Time after which a member that cannot reach a majority leaves the group (seconds). 0
+    /// disables the timeout.
     UNREACHABLE_MAJORITY_TIMEOUT: SimDuration {
         name: "group_replication_unreachable_majority_timeout",
         unit: Secs,
@@ -134,7 +139,7 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "rdbms/group",
     }
-    /// How often a member that was expelled tries to belong again, five minutes apart.
+    /// Number of times an expelled member tries to rejoin, five minutes apart.
     AUTOREJOIN_TRIES: u64 {
         name: "group_replication_autorejoin_tries",
         unit: Plain,
@@ -142,7 +147,8 @@ key_table! {
         sweep: (0, 2_016),
         mechanism: "rdbms/group",
     }
-    /// What a member does that has given up: READ_ONLY, OFFLINE_MODE or ABORT_SERVER.
+    /// Action of a member that has left the group and cannot rejoin: READ_ONLY, OFFLINE_MODE or
+    /// ABORT_SERVER.
     EXIT_STATE_ACTION: &'static str {
         name: "group_replication_exit_state_action",
         unit: Plain,
@@ -150,7 +156,7 @@ key_table! {
         sweep: ("READ_ONLY", "ABORT_SERVER"),
         mechanism: "rdbms/group",
     }
-    /// Who of those that live becomes the primary: the heaviest.
+    /// Election weight. The live member with the highest weight becomes the primary.
     MEMBER_WEIGHT: u64 {
         name: "group_replication_member_weight",
         unit: Plain,
@@ -158,7 +164,7 @@ key_table! {
         sweep: (0, 100),
         mechanism: "rdbms/group",
     }
-    /// How often a manager looks at each server (`InstancePollSeconds` of Orchestrator); seconds.
+    /// Interval at which Orchestrator polls each server (seconds).
     INSTANCE_POLL: SimDuration {
         name: "InstancePollSeconds",
         unit: Secs,
@@ -168,8 +174,7 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "rdbms/manager",
     }
-    /// How long a manager leaves a cluster alone once it has promoted a server
-    /// (`RecoveryPeriodBlockSeconds` of Orchestrator); seconds.
+    /// Time after a promotion during which Orchestrator starts no further recovery (seconds).
     RECOVERY_BLOCK: SimDuration {
         name: "RecoveryPeriodBlockSeconds",
         unit: Secs,
@@ -178,8 +183,7 @@ key_table! {
         sweep: (s(1), s(3_600)),
         mechanism: "rdbms/manager",
     }
-    /// Whether a manager makes a primary writable that is read-only (`RecoverNonWriteableMaster` of
-    /// Orchestrator).
+    /// Whether Orchestrator makes a read-only primary writable.
     RECOVER_READ_ONLY: bool {
         name: "RecoverNonWriteableMaster",
         unit: Plain,
@@ -187,8 +191,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "rdbms/manager",
     }
-    /// Whether a manager lets a replica apply what it has received before it promotes it; else that
-    /// is thrown away, though a commit may have waited for it.
+    /// Whether Orchestrator waits for a replica to apply its relay log before promoting it. If
+    /// false, unapplied transactions are discarded, even if they were acknowledged.
     DELAY_PROMOTION: bool {
         name: "DelayMasterPromotionIfSQLThreadNotUpToDate",
         unit: Plain,
@@ -196,8 +200,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "rdbms/manager",
     }
-    /// A server that is no replica, but is restored each so many seconds from a copy of the
-    /// primary; 0: it follows all the time.
+    /// Interval at which a server is restored from a copy of the primary instead of replicating
+    /// (seconds). 0 means continuous replication.
     HADR_COPIED_EACH: SimDuration {
         name: "hadr.database.copied-each",
         unit: Secs,
@@ -205,8 +209,8 @@ key_table! {
         sweep: (s(0), s(86_400)),
         mechanism: "rdbms/replica",
     }
-    /// At a promotion no host has the primary's virtual address for so long; who connects
-    /// meanwhile is not heard, and asks again after a second.
+    /// Time during a promotion in which no host holds the primary's virtual IP (milliseconds).
+    /// Connection attempts in this period are dropped and retried after 1 s.
     HADR_ADDRESS_MOVE: SimDuration {
         name: "hadr.database.address-move",
         unit: Millis,
@@ -214,7 +218,7 @@ key_table! {
         sweep: (s(0), s(30)),
         mechanism: "rdbms/replica",
     }
-    /// Whether one process at a time may open the database, as Derby does it inside a JVM.
+    /// Whether only one process at a time may open the database, as with embedded Derby.
     HADR_SINGLE_PROCESS: bool {
         name: "hadr.database.single-process",
         unit: Plain,
@@ -222,7 +226,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "rdbms/sessions",
     }
-    /// From a server's start to its first statement, crash recovery included.
+    /// Time from server start until it accepts statements, including crash recovery (milliseconds).
     HADR_START: SimDuration {
         name: "hadr.mysqld.start",
         unit: Millis,
@@ -230,7 +234,7 @@ key_table! {
         sweep: (s(0), s(600)),
         mechanism: "rdbms/start",
     }
-    /// Work of a statement on a core of the server.
+    /// Server CPU time per statement (milliseconds).
     HADR_STATEMENT_WORK: SimDuration {
         name: "hadr.mysqld.statement-work",
         unit: Millis,
@@ -238,7 +242,7 @@ key_table! {
         sweep: (s(0), SimDuration::from_millis(100)),
         mechanism: "rdbms/statements",
     }
-    /// Work of a replica that applies one transaction.
+    /// Time that a replica takes to apply one transaction (milliseconds).
     HADR_APPLY_WORK: SimDuration {
         name: "hadr.mysqld.apply-work",
         unit: Millis,
@@ -246,7 +250,8 @@ key_table! {
         sweep: (s(0), s(10)),
         mechanism: "rdbms/replica",
     }
-    /// Transactions differ: that work is exponential of that mean. It doubles the wait for others.
+    /// Whether the apply time is exponentially distributed with the same mean, which doubles the
+    /// queueing delay.
     HADR_APPLY_WORK_VARIES: bool {
         name: "hadr.mysqld.apply-work-varies",
         unit: Plain,

@@ -14,7 +14,7 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// From one ping of the primary to the next, and how long one may take; seconds.
+    /// Interval and timeout of MHA's pings to the primary (seconds).
     PING_INTERVAL: SimDuration {
         name: "ping_interval",
         unit: Secs,
@@ -24,7 +24,7 @@ key_table! {
         sweep: (s(1), s(30)),
         mechanism: "rdbms/masterha",
     }
-    /// What a ping does: SELECT, CONNECT (anew each time) or INSERT.
+    /// Ping method: SELECT, CONNECT (a new connection each time) or INSERT.
     PING_TYPE: &'static str {
         name: "ping_type",
         unit: Plain,
@@ -32,8 +32,8 @@ key_table! {
         sweep: ("CONNECT", "INSERT"),
         mechanism: "rdbms/masterha",
     }
-    /// Who else tries to reach a primary that does not answer: `masterha_secondary_check -s HOST`,
-    /// with as many hosts as one likes. Empty: nobody.
+    /// Check from other hosts that the primary is unreachable: `masterha_secondary_check -s HOST`,
+    /// with any number of hosts. Empty disables it.
     SECONDARY_CHECK_SCRIPT: &'static str {
         name: "secondary_check_script",
         unit: Plain,
@@ -41,7 +41,7 @@ key_table! {
         sweep: ("", "masterha_secondary_check -s db2"),
         mechanism: "rdbms/masterha",
     }
-    /// How long a login by ssh may take; seconds.
+    /// SSH connect timeout (seconds).
     SSH_CONNECTION_TIMEOUT: SimDuration {
         name: "ssh_connection_timeout",
         unit: Secs,
@@ -51,7 +51,7 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "rdbms/masterha",
     }
-    /// Whether the address moves to the new primary. Empty: it does not.
+    /// Script that moves the virtual IP to the new primary. If empty, the address does not move.
     MASTER_IP_FAILOVER_SCRIPT: &'static str {
         name: "master_ip_failover_script",
         unit: Plain,
@@ -59,8 +59,8 @@ key_table! {
         sweep: ("", "master_ip_failover"),
         mechanism: "rdbms/masterha",
     }
-    /// What makes sure that the old primary is dead: its processes are killed by ssh, or its host
-    /// loses power. Empty: nothing.
+    /// Script that fences the old primary by killing its processes over SSH or powering off its
+    /// host. Empty disables fencing.
     SHUTDOWN_SCRIPT: &'static str {
         name: "shutdown_script",
         unit: Plain,
@@ -68,7 +68,7 @@ key_table! {
         sweep: ("", "power_manager"),
         mechanism: "rdbms/masterha",
     }
-    /// How long after a failover there is no other one; minutes.
+    /// Minimum time between failovers (minutes).
     LAST_FAILOVER_MINUTE: u64 {
         name: "last_failover_minute",
         unit: Plain,
@@ -84,7 +84,7 @@ key_table! {
         sweep: (0, 1),
         mechanism: "rdbms/masterha",
     }
-    /// Whether it never becomes the primary: 1 or 0.
+    /// Whether this server is excluded from promotion: 1 or 0.
     NO_MASTER: u64 {
         name: "no_master",
         unit: Plain,
@@ -92,7 +92,7 @@ key_table! {
         sweep: (0, 1),
         mechanism: "rdbms/masterha",
     }
-    /// Whether there is a failover although this server is dead as well: 1 or 0.
+    /// Whether failover proceeds even if this server is also down: 1 or 0.
     IGNORE_FAIL: u64 {
         name: "ignore_fail",
         unit: Plain,
@@ -100,7 +100,8 @@ key_table! {
         sweep: (0, 1),
         mechanism: "rdbms/masterha",
     }
-    /// How long a host's management controller takes to cut its power; 0: it cannot.
+    /// Time that a host's management controller takes to power it off (milliseconds). 0 means
+    /// power-off is unavailable.
     HADR_POWER_OFF: SimDuration {
         name: "hadr.masterha.power-off",
         unit: Millis,
@@ -108,7 +109,7 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "rdbms/masterha",
     }
-    /// A login by ssh and a command of MHA.
+    /// Time to log in over SSH and run one MHA command (milliseconds).
     HADR_COMMAND_SPAN: SimDuration {
         name: "hadr.masterha.command-span",
         unit: Millis,

@@ -15,7 +15,7 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// What a commit waits for: off, local, remote_write, on or remote_apply.
+    /// Durability level that a commit waits for: off, local, remote_write, on or remote_apply.
     SYNCHRONOUS_COMMIT: &'static str {
         name: "synchronous_commit",
         unit: Plain,
@@ -23,8 +23,8 @@ key_table! {
         sweep: ("off", "remote_apply"),
         mechanism: "rdbms/postgres",
     }
-    /// Which standbys: `db2, db3`, `FIRST 1 (db2, db3)`, `ANY 1 (*)`; empty: none. Patroni's in
-    /// `synchronous_mode`.
+    /// Synchronous standbys, such as `db2, db3`, `FIRST 1 (db2, db3)` or `ANY 1 (*)`. Empty means
+    /// none. Patroni manages this value in `synchronous_mode`.
     SYNCHRONOUS_STANDBY_NAMES: &'static str {
         name: "synchronous_standby_names",
         unit: Plain,
@@ -32,7 +32,7 @@ key_table! {
         sweep: ("", "*"),
         mechanism: "rdbms/postgres",
     }
-    /// How long a commit that nobody waits for may stay in memory; milliseconds.
+    /// Time for which an asynchronous commit may remain unflushed (milliseconds).
     WAL_WRITER_DELAY: SimDuration {
         name: "wal_writer_delay",
         unit: Millis,
@@ -41,7 +41,7 @@ key_table! {
         sweep: (SimDuration::from_millis(1), s(10)),
         mechanism: "rdbms/postgres",
     }
-    /// How long a primary hears nothing of a standby before it hangs up; milliseconds.
+    /// Time after which the primary disconnects an unresponsive standby (milliseconds).
     WAL_SENDER_TIMEOUT: SimDuration {
         name: "wal_sender_timeout",
         unit: Millis,
@@ -49,8 +49,8 @@ key_table! {
         sweep: (s(11), s(600)),
         mechanism: "rdbms/postgres",
     }
-    /// How long a standby hears nothing of its primary before it connects anew; milliseconds. 0 is
-    /// no limit.
+    /// Time without data from the primary after which a standby reconnects (milliseconds). 0
+    /// disables the timeout.
     WAL_RECEIVER_TIMEOUT: SimDuration {
         name: "wal_receiver_timeout",
         unit: Millis,
@@ -59,7 +59,7 @@ key_table! {
         sweep: (s(11), s(600)),
         mechanism: "rdbms/postgres",
     }
-    /// How long a standby waits after a failed connect; milliseconds.
+    /// Delay before a standby retries a failed connection (milliseconds).
     WAL_RETRIEVE_RETRY_INTERVAL: SimDuration {
         name: "wal_retrieve_retry_interval",
         unit: Millis,
@@ -68,7 +68,8 @@ key_table! {
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "rdbms/postgres",
     }
-    /// How long a server that was promoted reads what it is asked for from its disk.
+    /// Time after promotion during which a server's cache is cold and reads go to disk
+    /// (milliseconds).
     HADR_COLD_CACHE: SimDuration {
         name: "hadr.postgres.cold-cache",
         unit: Millis,
@@ -83,7 +84,7 @@ pub mod patroni {
     use super::{POSTGRESQL_17, SimDuration, key_table, s};
 
     key_table! {
-        /// How long a lock outlives its holder: the time-out of a ZooKeeper session; seconds.
+        /// Lifetime of the leader lock, used as the ZooKeeper session timeout (seconds).
         TTL: SimDuration {
             name: "ttl",
             unit: Secs,
@@ -93,7 +94,7 @@ pub mod patroni {
             sweep: (s(20), s(40)),
             mechanism: "rdbms/patroni",
         }
-        /// From one round of a controller to the next; seconds.
+        /// Interval between iterations of Patroni's HA loop (seconds).
         LOOP_WAIT: SimDuration {
             name: "loop_wait",
             unit: Secs,
@@ -103,7 +104,7 @@ pub mod patroni {
             sweep: (s(1), s(20)),
             mechanism: "rdbms/patroni",
         }
-        /// How long a leader tries to reach the store before it demotes itself; seconds.
+        /// Time for which a leader retries ZooKeeper before it demotes itself (seconds).
         RETRY_TIMEOUT: SimDuration {
             name: "retry_timeout",
             unit: Secs,
@@ -113,7 +114,7 @@ pub mod patroni {
             sweep: (s(3), s(20)),
             mechanism: "rdbms/patroni",
         }
-        /// How much of the log a copy may lack and still be promoted; bytes.
+        /// Maximum replication lag at which a replica can still be promoted (bytes).
         MAXIMUM_LAG_ON_FAILOVER: u64 {
             name: "maximum_lag_on_failover",
             unit: Bytes,
@@ -121,7 +122,7 @@ pub mod patroni {
             sweep: (0, 1_073_741_824),
             mechanism: "rdbms/patroni",
         }
-        /// Whether one standby has every commit, and only it may be promoted.
+        /// Whether one standby replicates synchronously and is the only candidate for promotion.
         SYNCHRONOUS_MODE: bool {
             name: "synchronous_mode",
             unit: Plain,
@@ -129,7 +130,7 @@ pub mod patroni {
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }
-        /// Of one member: as a copy it never asks for the lock.
+        /// Whether this member is excluded from leader elections while it is a replica.
         TAGS_NOFAILOVER: bool {
             name: "tags.nofailover",
             unit: Plain,
@@ -137,8 +138,8 @@ pub mod patroni {
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }
-        /// Of one member: among copies with the same log the highest leads. 0 is `tags.nofailover`,
-        /// unless that is set to false.
+        /// Priority of this member among equally up-to-date replicas; the highest wins. 0 implies
+        /// `tags.nofailover`, unless that is set to false.
         TAGS_FAILOVER_PRIORITY: u64 {
             name: "tags.failover_priority",
             unit: Plain,
@@ -146,7 +147,8 @@ pub mod patroni {
             sweep: (0, 2),
             mechanism: "rdbms/patroni",
         }
-        /// Of one member: it is never the standby of `synchronous_mode`, and so not promoted there.
+        /// Whether this member is excluded as synchronous standby, and therefore from promotion in
+        /// `synchronous_mode`.
         TAGS_NOSYNC: bool {
             name: "tags.nosync",
             unit: Plain,
@@ -154,7 +156,8 @@ pub mod patroni {
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }
-        /// With `required`, a watchdog ends a leader whose server hangs; `automatic` has no device.
+        /// With `required`, a watchdog kills a leader whose server hangs. With `automatic`, the
+        /// model assumes that there is no watchdog device.
         WATCHDOG_MODE: &'static str {
             name: "watchdog.mode",
             unit: Plain,
@@ -162,7 +165,7 @@ pub mod patroni {
             sweep: ("off", "required"),
             mechanism: "rdbms/patroni",
         }
-        /// Whether commits wait when there is no such standby.
+        /// Whether commits block when no synchronous standby is available.
         SYNCHRONOUS_MODE_STRICT: bool {
             name: "synchronous_mode_strict",
             unit: Plain,

@@ -55,7 +55,7 @@ const ROLES: [RoleSpec; 8] = [
         family: "mysql",
         client: None,
         grouped: false,
-        meaning: "a relational database server; the first is the primary, the others copy it",
+        meaning: "relational database server; the first is the primary and the others are replicas",
         build: database,
     },
     RoleSpec {
@@ -65,7 +65,7 @@ const ROLES: [RoleSpec; 8] = [
         family: "mysql",
         client: None,
         grouped: false,
-        meaning: "a virtual address that the primary has; without one, clients try each server",
+        meaning: "virtual IP of the primary database; without one, clients try each server",
         build: |_, _| Ok(Box::new(Address)),
     },
     RoleSpec {
@@ -75,7 +75,7 @@ const ROLES: [RoleSpec; 8] = [
         family: "mysql",
         client: None,
         grouped: false,
-        meaning: "Orchestrator: promotes a replica when the primary is dead",
+        meaning: "Orchestrator; promotes a replica when the primary fails",
         build: manager,
     },
     RoleSpec {
@@ -85,7 +85,7 @@ const ROLES: [RoleSpec; 8] = [
         family: "mysql",
         client: None,
         grouped: false,
-        meaning: "a host that takes base backups of the database and archives its log",
+        meaning: "backup host; takes base backups of the database and archives its log",
         build: archive,
     },
     RoleSpec {
@@ -95,7 +95,7 @@ const ROLES: [RoleSpec; 8] = [
         family: "mysql",
         client: None,
         grouped: false,
-        meaning: "MHA: replaces a primary that is dead, once, and ends",
+        meaning: "MHA manager; performs one failover when the primary fails, then exits",
         build: masterha,
     },
     RoleSpec {
@@ -105,7 +105,7 @@ const ROLES: [RoleSpec; 8] = [
         family: "mysql",
         client: None,
         grouped: false,
-        meaning: "the ssh daemon of a host on which MHA runs commands",
+        meaning: "SSH daemon through which MHA runs commands on a host",
         build: |_, placed| {
             Ok(Box::new(Node::new(placed.config.get(masterha_keys::HADR_COMMAND_SPAN))))
         },
@@ -117,7 +117,7 @@ const ROLES: [RoleSpec; 8] = [
         family: POSTGRESQL,
         client: None,
         grouped: false,
-        meaning: "a PostgreSQL server with Patroni beside it, in the place of a `database`",
+        meaning: "PostgreSQL server managed by Patroni; use it instead of `database`",
         build: postgresql,
     },
     RoleSpec {
@@ -127,7 +127,7 @@ const ROLES: [RoleSpec; 8] = [
         family: POSTGRESQL,
         client: None,
         grouped: false,
-        meaning: "Patroni: runs a PostgreSQL server as whoever holds a lock in ZooKeeper says",
+        meaning: "Patroni; manages a PostgreSQL server using a leader lock in ZooKeeper",
         build: patroni,
     },
 ];
@@ -142,98 +142,101 @@ pub const FLUSHED: MarkSpec = MarkSpec {
 pub const WRITABLE: MarkSpec = MarkSpec {
     name: "db/writable",
     ends_phase: Some("database recovery"),
-    meaning: "a database server begins to accept writes",
+    meaning: "a database server starts accepting writes",
 };
 
 /// Semi-synchronous replication is switched.
 pub const SEMI_SYNC: NoteSpec = NoteSpec {
     name: "db/semi-sync",
-    phrase: "{0:no longer waits|waits} for a replica at each commit",
+    phrase: "switched to {0:asynchronous|semi-synchronous} replication",
     headline: true,
 };
 /// Somebody makes a mistake.
 pub const DAMAGED: NoteSpec =
-    NoteSpec { name: "db/damaged", phrase: "loses {0} rows of a table", headline: true };
+    NoteSpec { name: "db/damaged", phrase: "lost {0} rows of a table", headline: true };
 /// A server has what its backups had.
 pub const RESTORED: NoteSpec = NoteSpec {
     name: "db/restored",
-    phrase: "is restored from backups up to its transaction {0}",
+    phrase: "restored its data from backups up to transaction {0}",
     headline: true,
 };
 /// Or stays as it is.
 pub const NO_BACKUP: NoteSpec = NoteSpec {
     name: "db/no-backup",
-    phrase: "finds no base backup that is old enough, and starts with what it has",
+    phrase: "found no base backup before the recovery target; started with its existing data",
     headline: true,
 };
 /// A base backup is whole.
 pub const BACKED_UP: NoteSpec = NoteSpec {
     name: "db-backup/taken",
-    phrase: "has a base backup up to transaction {0}",
+    phrase: "completed a base backup up to transaction {0}",
     headline: false,
 };
 /// And the log.
 pub const ARCHIVED: NoteSpec = NoteSpec {
     name: "db-backup/archived",
-    phrase: "has the log up to transaction {0}",
+    phrase: "archived the log up to transaction {0}",
     headline: false,
 };
 /// Or not.
 pub const BACKUP_FAILED: NoteSpec = NoteSpec {
     name: "db-backup/failed",
-    phrase: "takes no base backup: the database cannot be reached",
+    phrase: "base backup failed: the database is unreachable",
     headline: true,
 };
 /// The log was deleted before it was archived.
 pub const ARCHIVE_GAP: NoteSpec = NoteSpec {
     name: "db-backup/gap",
-    phrase: "can never archive the transactions {0} to {1}: the server has deleted them",
+    phrase: "could not archive transactions {0} to {1}: the server has purged them",
     headline: true,
 };
 /// The database goes on in another history.
 pub const ARCHIVE_CUT: NoteSpec = NoteSpec {
     name: "db-backup/cut",
-    phrase: "begins anew: the database has another history behind transaction {0}",
+    phrase: "restarted archiving: the database's history diverged after transaction {0}",
     headline: true,
 };
 /// A group has another view.
 pub const VIEW: NoteSpec = NoteSpec {
     name: "db/view",
-    phrase: "belongs to a group of {0}, whose primary is {1p}",
+    phrase: "installed a group view with {0} members and primary {1p}",
     headline: true,
 };
 /// A controller has the lock.
 pub const LOCKED: NoteSpec =
-    NoteSpec { name: "patroni/locked", phrase: "takes the leader lock", headline: true };
+    NoteSpec { name: "patroni/locked", phrase: "acquired the leader lock", headline: true };
 /// A controller stops a server that must not be the primary.
-pub const DEMOTES: NoteSpec =
-    NoteSpec { name: "patroni/demotes", phrase: "restarts {0p} as a copy", headline: true };
+pub const DEMOTES: NoteSpec = NoteSpec {
+    name: "patroni/demotes",
+    phrase: "began restarting {0p} as a replica",
+    headline: true,
+};
 /// And one member less.
 pub const EXPELLED: NoteSpec = NoteSpec {
     name: "db/expelled",
-    phrase: "does not belong to its group any more",
+    phrase: "dropped out of the replication group",
     headline: true,
 };
 /// Replication stops.
 pub const DIVERGED: NoteSpec = NoteSpec {
     name: "db/diverged",
-    phrase: "has a transaction {0} that its source has not, and copies nothing more",
+    phrase: "stopped replicating: its transaction {0} does not exist on the source",
     headline: true,
 };
 
 /// A replica has tried `master_retry_count` times.
 pub const GIVES_UP: NoteSpec = NoteSpec {
     name: "db/gives-source-up",
-    phrase: "has not reached its source {0} times in a row, and copies nothing more",
+    phrase: "stopped replicating after {0} consecutive failed connections to the source",
     headline: true,
 };
 
 /// A manager has made up its mind.
 pub const DEAD_PRIMARY: NoteSpec =
-    NoteSpec { name: "db/dead-primary", phrase: "takes the primary {0p} for dead", headline: true };
+    NoteSpec { name: "db/dead-primary", phrase: "declared the primary {0p} dead", headline: true };
 /// And acts.
 pub const PROMOTES: NoteSpec =
-    NoteSpec { name: "db/promotes", phrase: "promotes {0p}", headline: true };
+    NoteSpec { name: "db/promotes", phrase: "started promoting {0p}", headline: true };
 
 const SELECTORS: [SelectorSpec; 2] = [
     SelectorSpec {
@@ -246,7 +249,7 @@ const SELECTORS: [SelectorSpec; 2] = [
         name: "replica-database",
         of: DATABASE,
         who: Who::Holds(Role::Standby),
-        meaning: "the database servers that copy another one",
+        meaning: "the database servers that replicate from another server",
     },
 ];
 
@@ -261,7 +264,7 @@ pub const SYSTEM: System = System {
         InterfaceSpec {
             name: "MySql",
             kinds: &wire::KINDS,
-            meaning: "a database server, its clients and its replicas",
+            meaning: "between a database server and its clients or replicas",
         },
         InterfaceSpec {
             name: "DatabaseConsole",
@@ -274,22 +277,22 @@ pub const SYSTEM: System = System {
                 "recover",
                 "reseed",
             ],
-            meaning: "an operator and a database server",
+            meaning: "between an operator and a database server",
         },
         InterfaceSpec {
             name: "Backups",
             kinds: Stored::KINDS,
-            meaning: "a database server that is restored and its backup host",
+            meaning: "between a database server being restored and its backup host",
         },
         InterfaceSpec {
             name: "MhaNode",
             kinds: MhaNode::KINDS,
-            meaning: "MHA's manager and the ssh daemons of other hosts",
+            meaning: "between the MHA manager and the SSH daemons on other hosts",
         },
         InterfaceSpec {
             name: "XCom",
             kinds: &xcom::KINDS,
-            meaning: "members of a replication group",
+            meaning: "between members of a replication group",
         },
     ]],
     sections: &[
@@ -407,7 +410,7 @@ fn masterha(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let population = build.population;
     let node_of = |one: &Placed| {
         let node = population.of_role(MHA_NODE).find(|node| node.host == one.host);
-        node.map(|node| node.process).ok_or_else(|| format!("{}: no ssh daemon", one.name))
+        node.map(|node| node.process).ok_or_else(|| format!("{} has no SSH daemon", one.name))
     };
     let read =
         |one: &Placed| Ok::<Server, String>(Server::read(&one.config, one.process, node_of(one)?));
@@ -416,7 +419,7 @@ fn masterha(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let servers: Vec<Server> = servers.into_iter().map(read).collect::<Result<_, _>>()?;
     let find = |name: &String| {
         let named = population.named(name);
-        node_of(named.ok_or_else(|| format!("no process is called {name}"))?)
+        node_of(named.ok_or_else(|| format!("unknown process {name}"))?)
     };
     let secondary = secondary_hosts(&placed.config).iter().map(find).collect::<Result<_, _>>()?;
     let options = MasterhaOptions::read(&placed.config, servers, secondary, !is_gtid)?;
@@ -445,11 +448,14 @@ fn patroni(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let zookeeper = build.population.serving_or_first("zookeeper", placed.group.as_deref());
     let zookeeper: Vec<_> = zookeeper.iter().map(|zk| (zk.process, CLIENT_PORT)).collect();
     if zookeeper.is_empty() {
-        return Err("no ZooKeeper to keep its lock in".to_owned());
+        return Err("it requires a ZooKeeper server for the leader lock; add one to the scenario"
+            .to_owned());
     }
     let servers = || build.population.of_role(DATABASE);
     let own = servers().find(|server| placed.name == format!("patroni-{}", server.name));
-    let own = own.ok_or_else(|| format!("{} stands beside no server", placed.name))?.process;
+    let own = own
+        .ok_or_else(|| format!("{} must run on the same host as a PostgreSQL server", placed.name))?
+        .process;
     let servers = Vec::from_iter(servers());
     let options = PatroniOptions::read(&placed.config, own, &servers, zookeeper, rules(build));
     Ok(Box::new(Patroni::new(options)))
@@ -467,7 +473,10 @@ fn database(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let address = build.population.serving(ADDRESS, group).first().map(|address| address.process);
     let group = GroupSettings::read(&placed.config, servers);
     if group.is_some() && placed.config.profile() != MYSQL_8_4 {
-        return Err(format!("MariaDB has no group replication; the profile {} has", MYSQL_8_4.0));
+        return Err(format!(
+            "MariaDB does not support group replication; use the profile {}",
+            MYSQL_8_4.0
+        ));
     }
     let mut options = Options::read(&placed.config, resource, [source, address]);
     let mut masterha = build.population.of_role(MASTERHA);
@@ -486,7 +495,9 @@ fn database(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
 fn archive(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let servers = build.population.serving(DATABASE, placed.group.as_deref());
     if servers.is_empty() || servers.iter().any(|server| server.built_by == POSTGRESQL) {
-        return Err("it backs up MariaDB or MySQL, and there is none".to_owned());
+        return Err(
+            "it requires a MariaDB or MySQL server; PostgreSQL backups are not modelled".to_owned()
+        );
     }
     let address = build.population.serving(ADDRESS, placed.group.as_deref());
     let asked = if address.is_empty() { servers } else { address };

@@ -15,8 +15,8 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// Nameservices to which the names of its group lead: the first, then the others in turn; with
-    /// commas.
+    /// Comma-separated nameservices that the group's DNS names point to, in failover order,
+    /// starting with the primary.
     NAMESERVICES: &'static str {
         name: "hadr.site-failover.nameservices",
         unit: Plain,
@@ -24,7 +24,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "sites/failover",
     }
-    /// Database servers that are promoted on the way, one each time; with commas.
+    /// Comma-separated database servers to promote, one per site failover.
     DATABASES: &'static str {
         name: "hadr.site-failover.databases",
         unit: Plain,
@@ -32,7 +32,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "sites/failover",
     }
-    /// From one look at the site to the next; seconds.
+    /// Interval between site health checks (seconds).
     CHECK_INTERVAL: SimDuration {
         name: "hadr.site-failover.check-interval",
         unit: Secs,
@@ -41,7 +41,7 @@ key_table! {
         sweep: (s(5), s(300)),
         mechanism: "sites/watch",
     }
-    /// Bad looks in a row after which somebody is called.
+    /// Consecutive failed health checks before an alert is raised.
     THRESHOLD: u64 {
         name: "hadr.site-failover.threshold",
         unit: Plain,
@@ -49,7 +49,7 @@ key_table! {
         sweep: (1, 10),
         mechanism: "sites/watch",
     }
-    /// Whether another one of its group has to see the site as badly, from where that one stands.
+    /// Whether a second monitor in the group must confirm the site failure from its own location.
     SECOND_OPINION: bool {
         name: "hadr.site-failover.second-opinion",
         unit: Plain,
@@ -57,7 +57,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "sites/watch",
     }
-    /// Whether people answer, decide and carry it out; else a rule does, at once.
+    /// Whether operators respond, decide and run the failover. If false, failover is automatic and
+    /// immediate.
     PEOPLE: bool {
         name: "hadr.site-failover.people",
         unit: Plain,
@@ -65,7 +66,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "sites/people",
     }
-    /// Median time until the one on call is at work; seconds.
+    /// Median response time of the on-call operator (seconds).
     ANSWER: SimDuration {
         name: "hadr.site-failover.answer",
         unit: Secs,
@@ -73,7 +74,7 @@ key_table! {
         sweep: (s(60), s(3_600)),
         mechanism: "sites/people",
     }
-    /// Median time until somebody dares to leave a site; seconds.
+    /// Median time to decide on a site failover (seconds).
     DECISION: SimDuration {
         name: "hadr.site-failover.decision",
         unit: Secs,
@@ -81,7 +82,7 @@ key_table! {
         sweep: (s(60), s(7_200)),
         mechanism: "sites/people",
     }
-    /// Median time of one step of the runbook; seconds.
+    /// Median duration of one runbook step (seconds).
     STEP: SimDuration {
         name: "hadr.site-failover.step",
         unit: Secs,
@@ -89,7 +90,7 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "sites/people",
     }
-    /// Steps by hand before anything is switched: what stands idle is installed, restored, started.
+    /// Number of manual steps before the switch, to install, restore and start the standby site.
     PREPARATIONS: u64 {
         name: "hadr.site-failover.preparations",
         unit: Plain,
@@ -97,7 +98,7 @@ key_table! {
         sweep: (0, 100),
         mechanism: "sites/people",
     }
-    /// How many steps of a hundred go wrong, and are done again.
+    /// Percentage of runbook steps that fail and must be repeated.
     WRONG_STEPS: u64 {
         name: "hadr.site-failover.wrong-steps",
         unit: Plain,
@@ -105,7 +106,8 @@ key_table! {
         sweep: (0, 50),
         mechanism: "sites/people",
     }
-    /// How long hosts keep the copy of a name: a record's TTL of 60 s, and 30 s in a JVM; seconds.
+    /// Time for which hosts cache a DNS name (seconds). The default is a 60 s record TTL plus 30 s
+    /// in the JVM.
     NAME_TTL: SimDuration {
         name: "hadr.site-failover.name-ttl",
         unit: Secs,
@@ -113,7 +115,7 @@ key_table! {
         sweep: (s(1), s(3_600)),
         mechanism: "sites/names",
     }
-    /// How many hosts of a hundred keep a name for longer than its TTL.
+    /// Percentage of hosts that cache a DNS name beyond its TTL.
     STALE_HOSTS: u64 {
         name: "hadr.site-failover.stale-hosts",
         unit: Plain,
@@ -121,7 +123,7 @@ key_table! {
         sweep: (0, 100),
         mechanism: "sites/names",
     }
-    /// How long those keep it: an assumption; seconds.
+    /// DNS cache lifetime on hosts that ignore the TTL (seconds). The default is an assumption.
     STALE_TTL: SimDuration {
         name: "hadr.site-failover.stale-ttl",
         unit: Secs,
@@ -129,8 +131,8 @@ key_table! {
         sweep: (s(60), s(7_200)),
         mechanism: "sites/names",
     }
-    /// Whether the names stay and their addresses go to the other site (a VIP), so that no copy of
-    /// a name is ever wrong.
+    /// Whether failover moves virtual IPs instead of changing DNS records, so that DNS caches never
+    /// become stale.
     MOVES_ADDRESSES: bool {
         name: "hadr.site-failover.moves-addresses",
         unit: Plain,

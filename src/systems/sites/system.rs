@@ -48,7 +48,7 @@ const ROLES: [RoleSpec; 4] = [
         family: "sites",
         client: None,
         grouped: true,
-        meaning: "people or a rule that take the applications of its group to another site",
+        meaning: "operators or automation that fail the group's applications over to another site",
         build: failover,
     },
     RoleSpec {
@@ -58,7 +58,8 @@ const ROLES: [RoleSpec; 4] = [
         family: "sites",
         client: None,
         grouped: true,
-        meaning: "leads the names of its group to the first site that is healthy, and back",
+        meaning: "global load balancer; points the group's DNS names at the first healthy site, \
+                  with automatic failback",
         build: gslb,
     },
     RoleSpec {
@@ -68,7 +69,7 @@ const ROLES: [RoleSpec; 4] = [
         family: "sites",
         client: None,
         grouped: false,
-        meaning: "people who restart a catalogd of its group when all are standbys",
+        meaning: "operators who restart a catalogd when all catalogds in the group are standby",
         build: impala_operations,
     },
     RoleSpec {
@@ -78,7 +79,7 @@ const ROLES: [RoleSpec; 4] = [
         family: "sites",
         client: None,
         grouped: false,
-        meaning: "what they restart it with; it comes with them",
+        meaning: "service manager that operators use to restart a catalogd; added automatically",
         build: systemctl,
     },
 ];
@@ -106,69 +107,69 @@ fn shell_of(catalogd: &str) -> String {
 pub const CALLED: MarkSpec = MarkSpec {
     name: "sites/called",
     ends_phase: Some("monitoring"),
-    meaning: "a site has not served for several checks in a row",
+    meaning: "a site has failed several consecutive health checks",
 };
 /// Somebody is there.
 pub const ANSWERED: MarkSpec = MarkSpec {
     name: "sites/answered",
     ends_phase: Some("on call"),
-    meaning: "somebody looks at what monitoring shows",
+    meaning: "the on-call operator responds to the alert",
 };
 /// It will be done.
 pub const DECIDED: MarkSpec = MarkSpec {
     name: "sites/decided",
     ends_phase: Some("decision"),
-    meaning: "the applications will go to another site",
+    meaning: "the decision to fail over to another site is made",
 };
 /// It is done.
 pub const MOVED: MarkSpec = MarkSpec {
     name: "sites/moved",
     ends_phase: Some("runbook"),
-    meaning: "the last step to another site is done",
+    meaning: "the last step of the site failover runbook is complete",
 };
 
 /// A catalogd is stopped, to be started again.
 pub const RESTARTED: MarkSpec = MarkSpec {
     name: "sites/restarted",
     ends_phase: Some("runbook"),
-    meaning: "somebody restarts a catalogd because none of them serves",
+    meaning: "an operator restarts a catalogd because none is active",
 };
 
 /// The same.
 pub const RESTARTS: NoteSpec = NoteSpec {
     name: "sites/restarts",
-    phrase: "restarts {0p}: all catalogds are standbys",
+    phrase: "began restarting {0p} because all catalogds are standby",
     headline: true,
 };
 /// Somebody is called.
 pub const PAGED: NoteSpec = NoteSpec {
     name: "sites/paged",
-    phrase: "the site has not served for {0} checks: calls for help",
+    phrase: "raised an alert: the site failed {0} consecutive health checks",
     headline: true,
 };
 /// It was nothing.
 pub const STANDS_DOWN: NoteSpec = NoteSpec {
     name: "sites/stands-down",
-    phrase: "the site serves again: nothing is moved",
+    phrase: "cancelled the failover because the site recovered",
     headline: true,
 };
 /// It was something.
 pub const LEADS: NoteSpec = NoteSpec {
     name: "sites/leads",
-    phrase: "takes the applications to site {0} of its list",
+    phrase: "started switching applications to site {0}",
     headline: true,
 };
 
 /// Users are to come back.
 pub const RETURNS: NoteSpec = NoteSpec {
     name: "sites/returns",
-    phrase: "has everything copied back to the first site",
+    phrase: "started failback: copying data to the primary site",
     headline: true,
 };
 /// They do.
 pub const RETURNED: NoteSpec = NoteSpec {
     name: "sites/returned",
-    phrase: "leads the applications back to the first site",
+    phrase: "switched applications back to the primary site",
     headline: true,
 };
 
@@ -191,7 +192,8 @@ impl Interface for SitesAdmin {
 
 const RETURN: CommandSpec = CommandSpec {
     name: "sites-return",
-    meaning: "copies to the first site what was written since it was left, and leads users back",
+    meaning: "fails back: copies data written since the failover to the primary site, then routes \
+              clients to it",
     aimed: true,
     tried: (ROLE, &[]),
     give: |world, population, arguments| {
@@ -211,17 +213,17 @@ pub const SYSTEM: System = System {
         InterfaceSpec {
             name: "SitesAdmin",
             kinds: &["return"],
-            meaning: "an operator and whoever leads users to another site",
+            meaning: "between an operator and the site failover process",
         },
         InterfaceSpec {
             name: "SecondOpinion",
             kinds: &["ask", "answer"],
-            meaning: "two who watch the same site",
+            meaning: "between two monitors of the same site",
         },
         InterfaceSpec {
             name: "Shell",
             kinds: &["restart"],
-            meaning: "an operator and the shell of a host",
+            meaning: "between an operator and a host's shell",
         },
     ]],
     sections: &[KeySection {
@@ -256,7 +258,7 @@ fn impala_operations(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn P
     };
     let catalogds: Vec<_> = catalogds.into_iter().map(with_shell).collect();
     if catalogds.is_empty() {
-        return Err(format!("no {CATALOGD} to look after"));
+        return Err(format!("it requires a {CATALOGD}; add one to the scenario"));
     }
     let config = &placed.config;
     let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
@@ -267,7 +269,8 @@ fn impala_operations(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn P
 fn systemctl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let mut catalogds = build.population.of_role(CATALOGD);
     let own = catalogds.find(|catalogd| shell_of(&catalogd.name) == placed.name);
-    let own = own.ok_or_else(|| format!("{} stands beside no {CATALOGD}", placed.name))?;
+    let own =
+        own.ok_or_else(|| format!("{} must run on the same host as a {CATALOGD}", placed.name))?;
     Ok(Box::new(Systemctl::new((own.process, CATALOG_SERVICE_PORT))))
 }
 
@@ -286,7 +289,7 @@ fn ways(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), S
         let namenodes: Vec<ServerAddress> = of(NAMENODE).map(address).collect();
         if namenodes.is_empty() {
             let key = keys::NAMESERVICES.name;
-            return Err(format!("{key} names {nameservice}, which has no NameNode"));
+            return Err(format!("{key} lists {nameservice}, which has no NameNode"));
         }
         let names = NAMES.iter().flat_map(|(name, roles)| {
             let names = population.of_group(name, placed.group.as_deref());
@@ -310,13 +313,13 @@ fn ways(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), S
 fn policy(build: &Build<'_>) -> Result<CallPolicy, String> {
     let first = build.population.of_role(NAMENODE).next();
     let policy = first.map(|one| CallPolicy::generic(&one.config));
-    policy.ok_or_else(|| "no NameNode to watch".to_owned())
+    policy.ok_or_else(|| "it requires a NameNode; add one to the scenario".to_owned())
 }
 
 fn gslb(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let (ways, config) = (ways(build, placed)?, &placed.config);
     if ways.1.is_empty() {
-        return Err(format!("{} names no site", keys::NAMESERVICES.name));
+        return Err(format!("{} must list at least one nameservice", keys::NAMESERVICES.name));
     }
     let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
     Ok(Box::new(Gslb::new(ways, policy(build)?, interval, threshold.max(1))))
@@ -328,7 +331,7 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let database = |name: &String| -> Result<ProcessId, String> {
         let found = population.named(name).filter(|placed| placed.role == DATABASE);
         let found = found.map(|placed| placed.process);
-        found.ok_or_else(|| format!("{name} is no database server"))
+        found.ok_or_else(|| format!("{name} is not a database server"))
     };
     let promoted = listed(&config.get(keys::DATABASES));
     let others = population.of_group(ROLE, placed.group.as_deref());
@@ -337,7 +340,7 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let others: Vec<ProcessId> = others.filter(|_| asks).collect();
     if asks && others.is_empty() {
         let key = keys::SECOND_OPINION.name;
-        return Err(format!("{key} needs another {ROLE} of its group"));
+        return Err(format!("{key} requires a second {ROLE} in the same group"));
     }
     let promoted: Vec<ProcessId> = promoted.iter().map(database).collect::<Result<_, _>>()?;
     let all = || population.of_role(DATABASE).map(|server| server.process);

@@ -26,30 +26,49 @@ const fn role(
 }
 
 const ROLES: [RoleSpec; 6] = [
-    role("phold", "phold", "W1: 1,024 nodes that schedule events for each other", |build, _| {
-        Ok(Box::new(Phold::new(build.size(EVENTS))))
-    }),
-    role(MONITOR, "monitor", "W2: has a deadline for every node that beats", |build, _| {
-        Ok(Box::new(Monitor::new(build.population.all().len())))
-    }),
-    role("heartbeat-node", "node", "W2: beats to every monitor once a second", |build, _| {
-        let monitors = build.population.of_role(MONITOR).map(|placed| placed.process);
-        Ok(Box::new(Node::new(monitors.collect())))
-    }),
-    role(FOLLOWER, "follower", "W3: acknowledges what its leader asks", |_, _| {
-        Ok(Box::new(Follower))
-    }),
-    role(LEADER, "leader", "W3: has every write acknowledged by a majority", |build, _| {
-        let followers = build.population.of_role(FOLLOWER).map(|placed| placed.process);
-        Ok(Box::new(Leader::new(followers)))
-    }),
-    role("quorum-writer", "writer", "W3: writes one thing after another", writer),
+    role(
+        "phold",
+        "phold",
+        "benchmark W1 (PHOLD): 1,024 nodes that schedule events for each other",
+        |build, _| Ok(Box::new(Phold::new(build.size(EVENTS)))),
+    ),
+    role(
+        MONITOR,
+        "monitor",
+        "benchmark W2: monitor that tracks a heartbeat deadline for every node",
+        |build, _| Ok(Box::new(Monitor::new(build.population.all().len()))),
+    ),
+    role(
+        "heartbeat-node",
+        "node",
+        "benchmark W2: node that sends a heartbeat to every monitor once per second",
+        |build, _| {
+            let monitors = build.population.of_role(MONITOR).map(|placed| placed.process);
+            Ok(Box::new(Node::new(monitors.collect())))
+        },
+    ),
+    role(
+        FOLLOWER,
+        "follower",
+        "benchmark W3: follower that acknowledges the leader's writes",
+        |_, _| Ok(Box::new(Follower)),
+    ),
+    role(
+        LEADER,
+        "leader",
+        "benchmark W3: leader that replicates every write to a majority",
+        |build, _| {
+            let followers = build.population.of_role(FOLLOWER).map(|placed| placed.process);
+            Ok(Box::new(Leader::new(followers)))
+        },
+    ),
+    role("quorum-writer", "writer", "benchmark W3: client that writes sequentially", writer),
 ];
 
 const SIZES: [SizeSpec; 1] = [SizeSpec {
     name: EVENTS,
     default: 16_384,
-    meaning: "events of the workload phold that are pending at any time",
+    meaning: "number of pending events in the phold benchmark",
 }];
 
 /// The workloads.
@@ -60,7 +79,7 @@ pub const SYSTEM: System = System {
     interfaces: &[&[InterfaceSpec {
         name: "Words",
         kinds: &["word"],
-        meaning: "between the processes of a workload",
+        meaning: "between the processes of a benchmark workload",
     }]],
     sections: &[],
     services: &[],
@@ -82,6 +101,6 @@ pub const SYSTEM: System = System {
 
 fn writer(build: &mut Build<'_>, _placed: &Placed) -> Result<Box<dyn Process>, String> {
     let leader = build.population.of_role(LEADER).next();
-    let leader = leader.ok_or("there is no quorum-leader to write to")?;
+    let leader = leader.ok_or("it requires a quorum-leader; add one to the scenario")?;
     Ok(Box::new(Writer::new(leader.process)))
 }

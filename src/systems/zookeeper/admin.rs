@@ -24,15 +24,15 @@ pub const ROLE: RoleSpec = RoleSpec {
     family: "zookeeper",
     client: None,
     grouped: false,
-    meaning: "an operator's zkCli.sh with an open session, for `zk-reconfig`",
+    meaning: "operator's zkCli.sh session, used by `zk-reconfig`",
     build,
 };
 
 /// `reconfig -add -remove`.
 pub const RECONFIG: CommandSpec = CommandSpec {
     name: "zk-reconfig",
-    meaning: "[-add SERVER,...|others] [-remove SERVER,...]: who votes from now on; `others` are \
-              all that are not removed. A zk-admin asks for it, once",
+    meaning: "[-add SERVER,...|others] [-remove SERVER,...]: changes the voting members; `others` \
+              means all servers not removed. A zk-admin sends the request once, without retries",
     aimed: false,
     tried: (ROLE.name, &["-add others", "-remove {zookeeper} -add others"]),
     give,
@@ -108,7 +108,7 @@ fn ensemble<'a>(population: &'a Population, admin: &'a Placed) -> Vec<&'a Placed
 fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let servers = ensemble(build.population, placed);
     if servers.is_empty() {
-        return Err("no ZooKeeper server to call".to_string());
+        return Err("it requires a ZooKeeper server; add one to the scenario".to_string());
     }
     Ok(Box::new(ZkCli(ZkClientLib::new(ZkOptions {
         servers: servers.iter().map(|server| (server.process, CLIENT_PORT)).collect(),
@@ -122,7 +122,7 @@ fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Str
 pub(super) fn named(list: &str, ensemble: &[&Placed]) -> Result<Voters, String> {
     let sid = |name: &str| {
         let found = (1..).map(Sid).zip(ensemble).find(|(_, server)| server.name == name);
-        found.map(|(sid, _)| sid).ok_or_else(|| format!("{name} is no server of the ensemble"))
+        found.map(|(sid, _)| sid).ok_or_else(|| format!("{name} is not a server in the ensemble"))
     };
     list.split(',').map(str::trim).filter(|name| !name.is_empty()).map(sid).collect()
 }
@@ -133,7 +133,12 @@ fn request(arguments: &[String], ensemble: &[&Placed]) -> Result<ZkRequest, Stri
         match pair {
             [flag, list] if flag == "-add" => add = list,
             [flag, list] if flag == "-remove" => remove = list,
-            _ => return Err(format!("expected -add or -remove and servers, found {}", pair[0])),
+            _ => {
+                return Err(format!(
+                    "expected -add or -remove followed by server names, found {}",
+                    pair[0]
+                ));
+            }
         }
     }
     let leaving = named(remove, ensemble)?.0;
@@ -142,7 +147,7 @@ fn request(arguments: &[String], ensemble: &[&Placed]) -> Result<ZkRequest, Stri
         _ => named(add, ensemble)?.0,
     };
     if joining | leaving == 0 {
-        return Err("expected somebody to add or to remove".to_string());
+        return Err("expected at least one server to add or remove".to_string());
     }
     Ok(ZkRequest::Reconfig { joining, leaving })
 }

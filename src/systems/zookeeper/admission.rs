@@ -28,7 +28,7 @@ pub(super) fn seat<'a>(placed: &'a Placed, all: &'a Population) -> Result<&'a Pl
     };
     member.filter(is_last).ok_or_else(|| {
         let key = SERVER_POSES_AS.name;
-        format!("expected for {key} the last server of another group, not {name}")
+        format!("{key} must name the last server of another group, not {name}")
     })
 }
 
@@ -46,7 +46,7 @@ pub(super) fn quorum_auth(
     for (needed, key) in steps.iter().zip(&steps[1..]) {
         if placed.config.get(key) && !placed.config.get(needed) {
             let (key, needed) = (key.name, needed.name);
-            return Err(format!("no server starts with {key} and without {needed}"));
+            return Err(format!("{key} requires {needed}; a real server would not start"));
         }
     }
     let [is_enabled, shows, is_required] = steps.map(|key| placed.config.get(key));
@@ -64,6 +64,6 @@ fn principal(placed: &Placed, all: &Population) -> Result<Principal, String> {
     };
     principal.ok_or_else(|| {
         let key = SERVER_PRINCIPAL.name;
-        format!("expected for {key} name@REALM or name/_HOST@REALM, not {written}")
+        format!("{key} must be name@REALM or name/_HOST@REALM, not {written}")
     })
 }

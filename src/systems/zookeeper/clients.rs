@@ -30,7 +30,7 @@ pub const ROLES: [RoleSpec; 3] = [
         family: "zookeeper",
         client: Some(ClientSpec { stop_load, audit, audit_ended: AUDIT_ENDED }),
         grouped: false,
-        meaning: "sessions that write or read nodes of their own, one a thread",
+        meaning: "ZooKeeper client; each thread has a session and reads or writes its own znodes",
         build: client,
     },
     RoleSpec {
@@ -40,7 +40,7 @@ pub const ROLES: [RoleSpec; 3] = [
         family: "zookeeper",
         client: None,
         grouped: false,
-        meaning: "a session that owns an ephemeral node; it reads it, or is idle",
+        meaning: "ZooKeeper session that owns an ephemeral znode and optionally polls it",
         build: owner,
     },
     RoleSpec {
@@ -50,7 +50,7 @@ pub const ROLES: [RoleSpec; 3] = [
         family: "zookeeper",
         client: None,
         grouped: false,
-        meaning: "a session that watches the nodes of all owners",
+        meaning: "ZooKeeper session that watches all owners' ephemeral znodes",
         build: watcher,
     },
 ];
@@ -72,7 +72,7 @@ pub const SERVICES: [ServiceSpec; 4] = [
         operations: &["setData", MULTI],
         writes: true,
         last_phase: "client reconnect",
-        meaning: "changes of znodes, acknowledged by a quorum",
+        meaning: "znode updates, acknowledged by a quorum",
     },
     ServiceSpec {
         name: READ,
@@ -81,7 +81,7 @@ pub const SERVICES: [ServiceSpec; 4] = [
         operations: &["getData"],
         writes: false,
         last_phase: "client reconnect",
-        meaning: "reads of znodes by the connected server, perhaps stale",
+        meaning: "znode reads from the connected server; may be stale",
     },
     ServiceSpec {
         name: SHARED,
@@ -90,7 +90,7 @@ pub const SERVICES: [ServiceSpec; 4] = [
         operations: &["any"],
         writes: false,
         last_phase: "client reconnect",
-        meaning: "changes and reads of few znodes by all sessions, for the checkers of answers",
+        meaning: "updates and reads of a few znodes shared by all sessions, for consistency checks",
     },
     ServiceSpec {
         name: SESSION,
@@ -99,40 +99,40 @@ pub const SERVICES: [ServiceSpec; 4] = [
         operations: &["connect, create -e, close"],
         writes: false,
         last_phase: "client reconnect",
-        meaning: "brief sessions, each with an ephemeral node of its own",
+        meaning: "short-lived sessions that each create an ephemeral znode",
     },
 ];
 
 /// What their timeline says.
 pub const NOTES: [NoteSpec; 6] = [
-    NoteSpec { name: "zk-client/connected", phrase: "session {0} is connected", headline: false },
+    NoteSpec { name: "zk-client/connected", phrase: "session {0} connected", headline: false },
     NoteSpec {
         name: "zk-client/disconnected",
-        phrase: "session {0} is disconnected",
+        phrase: "session {0} disconnected",
         headline: false,
     },
-    NoteSpec { name: "zk-client/expired", phrase: "session {0} has expired", headline: true },
+    NoteSpec { name: "zk-client/expired", phrase: "session {0} expired", headline: true },
     NoteSpec {
         name: "zk-client/ephemeral-owned",
-        phrase: "owns the ephemeral node {0}",
+        phrase: "created ephemeral znode {0}",
         headline: true,
     },
     NoteSpec {
         name: "zk-client/ephemeral-gone",
-        phrase: "hears that the ephemeral node {0} is gone",
+        phrase: "was notified that ephemeral znode {0} was deleted",
         headline: true,
     },
     NoteSpec {
         name: "zk-client/audit-ended",
-        phrase: "audit: {0} writes looked for, {1} absent, {2} not read",
+        phrase: "audit finished: {0} writes checked, {1} missing, {2} unreadable",
         headline: true,
     },
 ];
 
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let load = placed.load.as_ref().ok_or("a zk-client has a load")?;
+    let load = placed.load.as_ref().ok_or("a zk-client requires a load")?;
     if load.fresh {
-        return Err("a ZooKeeper session outlives a call: no fresh clients".to_owned());
+        return Err("a zk-client keeps its session between calls; remove `fresh = true`".to_owned());
     }
     let pace = pace(load);
     let task = match load.service.as_str() {
@@ -140,7 +140,11 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         READ => Task::Read(pace),
         SHARED => Task::Share(pace),
         SESSION => Task::Brief(pace),
-        other => return Err(format!("a zk-client does not call {other}")),
+        other => {
+            return Err(format!(
+                "a zk-client does not support the service {other}; see `hadr list services`"
+            ));
+        }
     };
     let tasks = vec![task; load.threads as usize];
     workload(build, placed, tasks)
@@ -166,7 +170,7 @@ fn multis(load: &Load) -> Ratio {
 fn owner(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let mut owners = build.population.of_role(&placed.role);
     let number = owners.position(|other| other.name == placed.name);
-    let owner = number.ok_or("an owner is one of the owners")? as u64;
+    let owner = number.ok_or("it is not listed among the ephemeral znode owners")? as u64;
     let pace = Some(placed.config.get(OWNER_PACE)).filter(|pace| !pace.is_zero());
     workload(build, placed, vec![Task::Own { owner, busy: pace.map(Pace::Closed) }])
 }
@@ -188,7 +192,9 @@ fn workload(
     let group = if has_none { first } else { placed.group.as_deref() };
     let servers = population.serving(SERVER_ROLE, group);
     let Some(ensemble) = servers.first().map(|server| server.group.as_deref()) else {
-        return Err("no ZooKeeper server of its group to call".to_owned());
+        return Err(
+            "it requires a ZooKeeper server in its group; add one to the scenario".to_owned()
+        );
     };
     let workload = ZkWorkload {
         shared_prefix: ensemble.map_or("/shared".to_string(), |name| format!("/shared-{name}")),

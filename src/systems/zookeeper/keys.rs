@@ -29,8 +29,8 @@ const fn fixed(low: SimDuration, high: SimDuration) -> (DrawnSpan, DrawnSpan) {
 }
 
 key_table! {
-    /// The unit of all other limits; milliseconds. Stock is the 2000 of conf/zoo_sample.cfg,
-    /// which every installation starts from; the code's own default is 3000.
+    /// Length of a tick, the unit of other ZooKeeper timeouts (milliseconds). The default of 2000
+    /// comes from `conf/zoo_sample.cfg`; ZooKeeper's built-in default is 3000.
     TICK_TIME: SimDuration {
         name: "tickTime",
         unit: Millis,
@@ -40,8 +40,8 @@ key_table! {
         sweep: (ms(100), ms(10_000)),
         mechanism: "zookeeper/ticks",
     }
-    /// Ticks that a follower may take to connect to a leader and to catch up; the 10 of
-    /// conf/zoo_sample.cfg, the code has no default.
+    /// Ticks allowed for a follower to connect to the leader and sync. The default of 10 comes from
+    /// `conf/zoo_sample.cfg`; ZooKeeper has no built-in default.
     INIT_LIMIT: u64 {
         name: "initLimit",
         unit: Plain,
@@ -50,8 +50,8 @@ key_table! {
         sweep: (1, 100),
         mechanism: "zookeeper/quorum",
     }
-    /// Ticks of silence after which leader and follower part; the 5 of conf/zoo_sample.cfg, the
-    /// code has no default.
+    /// Ticks without a message before a leader and follower disconnect. The default of 5 comes from
+    /// `conf/zoo_sample.cfg`; ZooKeeper has no built-in default.
     SYNC_LIMIT: u64 {
         name: "syncLimit",
         unit: Plain,
@@ -60,7 +60,7 @@ key_table! {
         sweep: (1, 50),
         mechanism: "zookeeper/quorum",
     }
-    /// Ticks that a follower may take to connect to a leader; 0 means `initLimit`.
+    /// Ticks allowed for a follower to connect to the leader. 0 uses `initLimit`.
     CONNECT_TO_LEARNER_MASTER_LIMIT: u64 {
         name: "connectToLearnerMasterLimit",
         unit: Plain,
@@ -68,7 +68,8 @@ key_table! {
         sweep: (1, 100),
         mechanism: "zookeeper/quorum",
     }
-    /// Shortest session that a server grants; milliseconds; 0 (upstream's -1) means 2 ticks.
+    /// Minimum session timeout that a server grants (milliseconds). 0 (-1 in ZooKeeper) means 2
+    /// ticks.
     MIN_SESSION_TIMEOUT: SimDuration {
         name: "minSessionTimeout",
         unit: Millis,
@@ -77,7 +78,8 @@ key_table! {
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/sessions",
     }
-    /// Longest session that a server grants; milliseconds; 0 (upstream's -1) means 20 ticks.
+    /// Maximum session timeout that a server grants (milliseconds). 0 (-1 in ZooKeeper) means 20
+    /// ticks.
     MAX_SESSION_TIMEOUT: SimDuration {
         name: "maxSessionTimeout",
         unit: Millis,
@@ -86,7 +88,7 @@ key_table! {
         sweep: (ms(5_000), ms(600_000)),
         mechanism: "zookeeper/sessions",
     }
-    /// Most connections of one client host to one server; 0 is no limit.
+    /// Maximum connections from one client host to one server. 0 means unlimited.
     MAX_CLIENT_CNXNS: u64 {
         name: "maxClientCnxns",
         unit: Plain,
@@ -102,7 +104,7 @@ key_table! {
         sweep: ("no", "yes"),
         mechanism: "zookeeper/client-port",
     }
-    /// Limit of opening a connection to an election port; milliseconds. 0 is no limit.
+    /// Timeout for connecting to an election port (milliseconds). 0 disables the timeout.
     CNX_TIMEOUT: SimDuration {
         name: "cnxTimeout",
         unit: Millis,
@@ -111,7 +113,7 @@ key_table! {
         sweep: (ms(500), ms(60_000)),
         mechanism: "zookeeper/election-port",
     }
-    /// Limit of the first message on an election connection; milliseconds; 0 (upstream's -1)
+    /// Timeout for the first message on an election connection (milliseconds). 0 (-1 in ZooKeeper)
     /// means `syncLimit` ticks.
     QUORUM_CNXN_TIMEOUT_MS: SimDuration {
         name: "quorumCnxnTimeoutMs",
@@ -120,8 +122,8 @@ key_table! {
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/election-port",
     }
-    /// Transactions after which a server writes a snapshot and rolls its log, a random half to
-    /// whole of them.
+    /// Transactions between snapshots and log rolls. The actual count is random, between half and
+    /// all of this value.
     SNAP_COUNT: u64 {
         name: "snapCount",
         unit: Plain,
@@ -137,7 +139,8 @@ key_table! {
         sweep: (500, 100_000),
         mechanism: "zookeeper/sync",
     }
-    /// Share of the snapshot's size up to which the log on disk is sent instead of the snapshot.
+    /// Maximum size of the on-disk log, as a fraction of the snapshot size, that is sent to a
+    /// follower instead of a snapshot.
     SNAPSHOT_SIZE_FACTOR: Millionths {
         name: "snapshotSizeFactor",
         unit: Plain,
@@ -145,8 +148,8 @@ key_table! {
         sweep: (Millionths(0), Millionths(1_000_000)),
         mechanism: "zookeeper/sync",
     }
-    /// Whether a server without any files may vote as a new one; the first start of a server here
-    /// follows `zkServer-initialize.sh`, after which it may in any case.
+    /// Whether a server with an empty data directory may vote. It always may on its first start,
+    /// because the model assumes that `zkServer-initialize.sh` was run.
     DB_AUTOCREATE: bool {
         name: "db.autocreate",
         unit: Plain,
@@ -154,8 +157,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "zookeeper/election",
     }
-    /// Whether a server that finds a log and no snapshot starts, and takes the log for all there
-    /// was.
+    /// Whether a server with a log but no snapshot starts and treats the log as its complete
+    /// history.
     SNAPSHOT_TRUST_EMPTY: bool {
         name: "snapshot.trust.empty",
         unit: Plain,
@@ -163,8 +166,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "zookeeper/log",
     }
-    /// With a number up to 255 behind it, the servers of a group: `1:2:3` for zk1, zk2 and zk3. A
-    /// quorum is then most of the weight in most of the groups.
+    /// Servers of a quorum group, written as `group.N` with N up to 255: `1:2:3` means zk1, zk2 and
+    /// zk3. A quorum needs a majority of the weight in a majority of the groups.
     GROUP: &'static str {
         name: "group",
         suffix: Nameservice,
@@ -173,7 +176,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "zookeeper/quorum",
     }
-    /// With a server's number behind it, its weight within its group.
+    /// Voting weight of server N within its group, written as `weight.N`.
     WEIGHT: u64 {
         name: "weight",
         suffix: Nameservice,
@@ -182,7 +185,8 @@ key_table! {
         sweep: (1, 10),
         mechanism: "zookeeper/quorum",
     }
-    /// The file that one of two servers asks whether it may go on alone; empty: there is none.
+    /// Oracle file that decides whether one of two servers may continue alone. Empty disables the
+    /// oracle.
     ORACLE_PATH: &'static str {
         name: "oraclePath",
         unit: Plain,
@@ -190,7 +194,8 @@ key_table! {
         sweep: ("", ""),
         mechanism: "zookeeper/quorum",
     }
-    /// Whether the file of `oraclePath` begins with 1 on a server's host, all through its life.
+    /// Whether the `oraclePath` file on this server's host starts with 1 (may continue alone). The
+    /// file never changes.
     SERVER_ORACLE_SAYS_YES: bool {
         name: "hadr.server.oracle-says-yes",
         unit: Plain,
@@ -198,7 +203,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
-    /// Whether a server knows of no other, as when its zoo.cfg lists none; clients still call all.
+    /// Whether a server runs standalone, as if its zoo.cfg listed no peers. Clients still connect
+    /// to all servers.
     SERVER_STANDS_ALONE: bool {
         name: "hadr.server.stands-alone",
         unit: Plain,
@@ -206,7 +212,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
-    /// Whether a server takes part in SASL with other servers that begin it.
+    /// Whether a server accepts SASL authentication from other servers.
     QUORUM_AUTH_ENABLE_SASL: bool {
         name: "quorum.auth.enableSasl",
         unit: Plain,
@@ -214,7 +220,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
-    /// Whether a server authenticates itself to each other one that it calls.
+    /// Whether a server authenticates with SASL when it connects to another server.
     QUORUM_AUTH_LEARNER_REQUIRE_SASL: bool {
         name: "quorum.auth.learnerRequireSasl",
         unit: Plain,
@@ -222,7 +228,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
-    /// Whether a server refuses others that call it and do not authenticate themselves.
+    /// Whether a server rejects unauthenticated connections from other servers.
     QUORUM_AUTH_SERVER_REQUIRE_SASL: bool {
         name: "quorum.auth.serverRequireSasl",
         unit: Plain,
@@ -230,8 +236,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
-    /// The Kerberos principal of a server's JAAS section `QuorumLearner`. Its instance, if it has
-    /// one, is `_HOST` for the server's own host, or the name of a process for that one's.
+    /// Kerberos principal in the server's `QuorumLearner` JAAS section. The optional instance is
+    /// `_HOST` for the server's own host, or a process name for that process's host.
     SERVER_PRINCIPAL: &'static str {
         name: "hadr.server.principal",
         unit: Plain,
@@ -239,8 +245,9 @@ key_table! {
         sweep: ("zookeeper@EXAMPLE.COM", "zookeeper/_HOST@EXAMPLE.COM"),
         mechanism: "zookeeper/quorum",
     }
-    /// The last server of another group, whose myid and list of servers a stranger has; that list
-    /// does not lead to the stranger, and no client of that group does. Empty: it is no stranger.
+    /// Server that this one impersonates by using its myid and server list. It must be the last
+    /// server of another group, whose members and clients never connect to the impersonator. Empty
+    /// disables impersonation.
     SERVER_POSES_AS: &'static str {
         name: "hadr.server.poses-as",
         unit: Plain,
@@ -248,7 +255,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "zookeeper/quorum",
     }
-    /// Whether `zk-reconfig` may change who votes. Beside groups or an oracle it is not read.
+    /// Whether `zk-reconfig` may change the voting members. Ignored with groups or an oracle.
     RECONFIG_ENABLED: bool {
         name: "reconfigEnabled",
         unit: Plain,
@@ -256,8 +263,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "zookeeper/reconfig",
     }
-    /// Servers that the others' first list does not name, with commas between them: `zk4`. Each
-    /// lists those and itself, and follows without a vote until it is added.
+    /// Comma-separated servers that are not in the initial configuration, such as `zk4`. Each lists
+    /// the initial members and itself, and follows without voting until it is added.
     ENSEMBLE_JOINERS: &'static str {
         name: "hadr.ensemble.joiners",
         unit: Plain,
@@ -265,8 +272,8 @@ key_table! {
         sweep: ("", ""),
         mechanism: "zookeeper/reconfig",
     }
-    /// Whether whoever starts a server enters it into its dynamic file as a joiner, if it is not
-    /// there: else a server that was removed, or not added yet, refuses to start again.
+    /// Whether the operator adds a server to its own dynamic configuration as a joiner, if missing,
+    /// before starting it. If false, a server that was removed or not yet added cannot restart.
     SERVER_LISTED_AGAIN: bool {
         name: "hadr.server.listed-again",
         unit: Plain,
@@ -282,7 +289,7 @@ key_table! {
         sweep: ("no", "yes"),
         mechanism: "zookeeper/log",
     }
-    /// Most transactions synced together. 0 is no limit.
+    /// Maximum number of transactions per log sync. 0 means unlimited.
     MAX_BATCH_SIZE: u64 {
         name: "maxBatchSize",
         unit: Plain,
@@ -291,7 +298,7 @@ key_table! {
         sweep: (1, 10_000),
         mechanism: "zookeeper/log",
     }
-    /// How long a sync waits for more transactions; milliseconds.
+    /// Time that a log sync waits for more transactions (milliseconds).
     FLUSH_DELAY: SimDuration {
         name: "flushDelay",
         unit: Millis,
@@ -299,7 +306,7 @@ key_table! {
         sweep: (ms(0), ms(100)),
         mechanism: "zookeeper/log",
     }
-    /// Requests in progress, in the whole ensemble, above which clients are throttled.
+    /// Number of outstanding requests across the ensemble above which clients are throttled.
     GLOBAL_OUTSTANDING_LIMIT: u64 {
         name: "globalOutstandingLimit",
         unit: Plain,
@@ -307,8 +314,8 @@ key_table! {
         sweep: (10, 100_000),
         mechanism: "zookeeper/requests",
     }
-    /// After how long a leader gives up waiting for voters that left; milliseconds; 0 (upstream's
-    /// -1) is off.
+    /// Maximum time that a leader waits for voters that have left (milliseconds). 0 (-1 in
+    /// ZooKeeper) disables the limit.
     LEADER_MAX_TIME_TO_WAIT_FOR_EPOCH: SimDuration {
         name: "leader.maxTimeToWaitForEpoch",
         unit: Millis,
@@ -316,7 +323,7 @@ key_table! {
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/quorum",
     }
-    /// First pause before votes are sent again; doubles each time; milliseconds.
+    /// Initial delay before votes are resent (milliseconds). Doubles with each attempt.
     FASTLEADER_MIN_NOTIFICATION_INTERVAL: SimDuration {
         name: "fastleader.minNotificationInterval",
         unit: Millis,
@@ -325,7 +332,7 @@ key_table! {
         sweep: (ms(50), ms(5_000)),
         mechanism: "zookeeper/election",
     }
-    /// Longest pause before votes are sent again; milliseconds.
+    /// Maximum delay before votes are resent (milliseconds).
     FASTLEADER_MAX_NOTIFICATION_INTERVAL: SimDuration {
         name: "fastleader.maxNotificationInterval",
         unit: Millis,
@@ -334,8 +341,8 @@ key_table! {
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/election",
     }
-    /// Pause before a follower tries again to connect to its leader, five times at most;
-    /// milliseconds.
+    /// Delay between a follower's attempts to connect to the leader (milliseconds). It makes at
+    /// most five attempts.
     LEADER_CONNECT_DELAY_DURING_RETRY_MS: SimDuration {
         name: "leaderConnectDelayDuringRetryMs",
         unit: Millis,
@@ -343,7 +350,7 @@ key_table! {
         sweep: (ms(10), ms(5_000)),
         mechanism: "zookeeper/quorum",
     }
-    /// Session time-out that clients, owners and watchers ask for; milliseconds.
+    /// Session timeout requested by ZooKeeper clients, owners and watchers (milliseconds).
     CLIENT_SESSION_TIMEOUT: SimDuration {
         name: "hadr.client.session-timeout",
         unit: Millis,
@@ -352,8 +359,8 @@ key_table! {
         sweep: (ms(4_000), ms(40_000)),
         mechanism: "zookeeper/sessions",
     }
-    /// From one read of an owner of an ephemeral node to its next; milliseconds; 0: it reads
-    /// nothing, only pings keep its session.
+    /// Interval between reads by the owner of an ephemeral znode (milliseconds). With 0, it only
+    /// pings to keep its session alive.
     OWNER_PACE: SimDuration {
         name: "hadr.owner.pace",
         unit: Millis,
@@ -361,8 +368,8 @@ key_table! {
         sweep: (ms(0), ms(1_000)),
         mechanism: "zookeeper/sessions",
     }
-    /// Attempts to bind the election port, one a second, before the server ends itself; 0 means
-    /// no limit.
+    /// Attempts to bind the election port, one per second, before the server exits. 0 means
+    /// unlimited.
     ELECTION_PORT_BIND_RETRY: u64 {
         name: "electionPortBindRetry",
         unit: Plain,
@@ -370,7 +377,7 @@ key_table! {
         sweep: (1, 99),
         mechanism: "zookeeper/election-port",
     }
-    /// From a server's process start to its open ports, beside reading its disk; milliseconds.
+    /// Time from server start until its ports are open, excluding disk reads (milliseconds).
     SERVER_START: DrawnSpan {
         name: "hadr.server.start",
         unit: Millis,
@@ -378,7 +385,8 @@ key_table! {
         sweep: fixed(ms(200), ms(10_000)),
         mechanism: "zookeeper/quorum",
     }
-    /// Ending a role: processors, threads, replay of the log; milliseconds.
+    /// Time to leave a role, including stopping processors and threads and replaying the log
+    /// (milliseconds).
     SERVER_SHUTDOWN: DrawnSpan {
         name: "hadr.server.shutdown",
         unit: Millis,
@@ -386,7 +394,7 @@ key_table! {
         sweep: fixed(ms(1), ms(200)),
         mechanism: "zookeeper/quorum",
     }
-    /// Ending a role in which it never served, so that there is nothing to stop; milliseconds.
+    /// Time to leave a role in which the server never started serving (milliseconds).
     SERVER_SHUTDOWN_UNSERVED: DrawnSpan {
         name: "hadr.server.shutdown-unserved",
         unit: Millis,
@@ -394,7 +402,7 @@ key_table! {
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
-    /// From winning an election to the bound quorum port; milliseconds.
+    /// Time from winning an election until the quorum port is bound (milliseconds).
     SERVER_BIND: DrawnSpan {
         name: "hadr.server.bind",
         unit: Millis,
@@ -402,8 +410,8 @@ key_table! {
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
-    /// From the end of an election to a follower's first connect, which is refused if it comes
-    /// before the leader's `hadr.server.bind`; milliseconds.
+    /// Time from the end of an election until a follower first connects (milliseconds). The
+    /// connection is refused if the leader's `hadr.server.bind` has not elapsed.
     SERVER_CONNECT: DrawnSpan {
         name: "hadr.server.connect",
         unit: Millis,
@@ -411,7 +419,8 @@ key_table! {
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
-    /// From a leader's quorum to its first client (`startZkServer`); milliseconds.
+    /// Time from reaching a quorum until the leader serves clients, spent in `startZkServer`
+    /// (milliseconds).
     SERVER_STARTUP: DrawnSpan {
         name: "hadr.server.startup",
         unit: Millis,
@@ -419,7 +428,7 @@ key_table! {
         sweep: fixed(ms(1), ms(200)),
         mechanism: "zookeeper/quorum",
     }
-    /// A vote's way through the threads of who sends and who gets it; milliseconds.
+    /// Processing delay of a vote in the sender's and receiver's threads (milliseconds).
     SERVER_HOP: DrawnSpan {
         name: "hadr.server.hop",
         unit: Millis,
@@ -427,7 +436,7 @@ key_table! {
         sweep: fixed(us(10), ms(20)),
         mechanism: "zookeeper/election",
     }
-    /// From the process start of a client, owner or watcher to its first connect; milliseconds.
+    /// Time from the start of a client, owner or watcher until it first connects (milliseconds).
     CLIENT_JVM_START: DrawnSpan {
         name: "hadr.client.jvm-start",
         unit: Millis,

@@ -19,41 +19,42 @@ const fn step(name: &'static str, meaning: &'static str) -> MarkSpec {
 pub const ELECTION_STARTED: MarkSpec =
     step("zk/election-started", "a server enters LOOKING and sends its first votes");
 /// `lookForLeader` returned.
-pub const ELECTED: MarkSpec = step("zk/elected", "a server's election ends");
+pub const ELECTED: MarkSpec = step("zk/elected", "a server finishes leader election");
 /// LEADING.
-pub const LEADING: MarkSpec = step("zk/leading", "the winner begins discovery");
+pub const LEADING: MarkSpec = step("zk/leading", "the elected leader starts the discovery phase");
 /// BROADCAST.
-pub const BROADCAST: MarkSpec = step("zk/broadcast", "the leader has its quorum and serves");
+pub const BROADCAST: MarkSpec = step("zk/broadcast", "the leader has a quorum and starts serving");
 /// The learner's `acceptedEpoch`.
-pub const PROMISING: MarkSpec =
-    step("zk/promising", "a server writes down which epoch it promises to follow");
+pub const PROMISING: MarkSpec = step("zk/promising", "a server writes acceptedEpoch");
 /// DIFF, TRUNC or SNAP.
-pub const SYNCHRONIZING: MarkSpec =
-    step("zk/synchronizing", "a learner hears how its leader brings it up to date");
+pub const SYNCHRONIZING: MarkSpec = step(
+    "zk/synchronizing",
+    "a learner receives the sync mode (DIFF, TRUNC or SNAP) from its leader",
+);
 /// TRUNC.
-pub const TRUNCATING: MarkSpec = step("zk/truncating", "a learner is told to cut its log");
+pub const TRUNCATING: MarkSpec =
+    step("zk/truncating", "a learner receives a request to truncate its log");
 /// `currentEpoch`.
-pub const ADOPTING: MarkSpec =
-    step("zk/adopting", "a server writes down that its history is that of the new epoch");
+pub const ADOPTING: MarkSpec = step("zk/adopting", "a server writes currentEpoch");
 /// NEWLEADER.
 pub const SYNCHRONIZED: MarkSpec =
-    step("zk/synchronized", "a learner has all that its leader sent it, and begins to store it");
+    step("zk/synchronized", "a learner has received the leader's history and starts persisting it");
 /// `snapshot.*`
-pub const SNAPSHOT: MarkSpec = step("zk/snapshot", "a server begins to write a snapshot");
+pub const SNAPSHOT: MarkSpec = step("zk/snapshot", "a server starts writing a snapshot");
 /// FOLLOWING and serving.
-pub const FOLLOWING: MarkSpec = step("zk/following", "a follower is up to date and serves");
+pub const FOLLOWING: MarkSpec = step("zk/following", "a follower is up to date and starts serving");
 /// The dynamic file, or its `.next`.
 pub const RECONFIGURING: MarkSpec =
-    step("zk/reconfiguring", "a server writes down who votes, or who is proposed to");
+    step("zk/reconfiguring", "a server writes a proposed or committed voter configuration");
 /// The tracker's sweep.
 pub const SESSION_EXPIRED: MarkSpec = MarkSpec {
     name: "zk/session-expired",
     ends_phase: Some("detection"),
-    meaning: "the leader finds a session silent for its time-out and proposes its end",
+    meaning: "the leader detects a session timeout and proposes closing the session",
 };
 /// closeSession applied at the leader.
 pub const CLOSE_SESSION_APPLIED: MarkSpec =
-    step("zk/close-session-applied", "a session's ephemeral nodes are gone at the leader");
+    step("zk/close-session-applied", "the leader has deleted a closed session's ephemeral znodes");
 
 /// Every mark of a server.
 pub const MARKS: &[MarkSpec] = &[
@@ -75,16 +76,22 @@ pub const MARKS: &[MarkSpec] = &[
 
 /// Into an election.
 pub const LOOKING: NoteSpec =
-    NoteSpec { name: "zk/looking", phrase: "looks for a leader", headline: false };
+    NoteSpec { name: "zk/looking", phrase: "started leader election (LOOKING)", headline: false };
 /// Out of it.
-pub const CHOSEN: NoteSpec =
-    NoteSpec { name: "zk/chosen", phrase: "election over: server {0} leads", headline: false };
+pub const CHOSEN: NoteSpec = NoteSpec {
+    name: "zk/chosen",
+    phrase: "finished leader election: server {0} won",
+    headline: false,
+};
 /// BROADCAST: the leader has its quorum.
-pub const SERVES: NoteSpec =
-    NoteSpec { name: "zk/serves", phrase: "leads with a quorum: epoch {0}", headline: false };
+pub const SERVES: NoteSpec = NoteSpec {
+    name: "zk/serves",
+    phrase: "established a quorum as leader in epoch {0}",
+    headline: false,
+};
 /// A session is over: its server, that server's start, its number since.
 pub const EXPIRED: NoteSpec =
-    NoteSpec { name: "zk/expired", phrase: "session {0}.{1}.{2} expires", headline: true };
+    NoteSpec { name: "zk/expired", phrase: "expired session {0}.{1}.{2}", headline: true };
 
 /// Every note of a server.
 pub const NOTES: &[NoteSpec] = &[LOOKING, CHOSEN, SERVES, EXPIRED];

@@ -31,15 +31,15 @@ const SERVER: RoleSpec = RoleSpec {
     family: "zookeeper",
     client: None,
     grouped: false,
-    meaning: "a voting member of the ensemble; its number is its myid",
+    meaning: "ZooKeeper server (voting member); the number in its name is its myid",
     build: server,
 };
 
 const COMMIT_LOG: SizeSpec = SizeSpec {
     name: "zk-commit-log",
     default: 0,
-    meaning: "commits that a ZooKeeper server in miniature remembers; 0: commitLogCount, which is \
-              500 at least",
+    meaning: "commits that a ZooKeeper server keeps in memory, for scaled-down tests; 0 uses \
+              commitLogCount (at least 500)",
 };
 
 /// ZooKeeper.
@@ -100,12 +100,12 @@ const INTERFACES: [InterfaceSpec; 4] = [
             "reply",
             "notification",
         ],
-        meaning: "a client and its ZooKeeper server",
+        meaning: "between a client and a ZooKeeper server",
     },
     InterfaceSpec {
         name: "ZkElection",
         kinds: &["hello", "notification"],
-        meaning: "ZooKeeper servers that look for a leader",
+        meaning: "between ZooKeeper servers, for leader election",
     },
     InterfaceSpec {
         name: "ZkQuorum",
@@ -129,12 +129,12 @@ const INTERFACES: [InterfaceSpec; 4] = [
             "SYNC",
             "OTHER",
         ],
-        meaning: "a ZooKeeper leader and its learners",
+        meaning: "between a ZooKeeper leader and its learners",
     },
     InterfaceSpec {
         name: "ZkLoadAdmin",
         kinds: &["stop-load", "audit"],
-        meaning: "whoever runs a scenario and its ZooKeeper clients",
+        meaning: "between the simulator and its ZooKeeper clients",
     },
 ];
 
@@ -143,31 +143,32 @@ const SELECTORS: [SelectorSpec; 5] = [
         name: "zk-storing",
         of: SERVER_ROLE,
         who: Who::Stores,
-        meaning: "the ZooKeeper server that logged a proposal last (oldest: longest ago)",
+        meaning: "the ZooKeeper server that logged a proposal most recently (pick = \"oldest\": \
+                  least recently)",
     },
     SelectorSpec {
         name: "zk-leader",
         of: SERVER_ROLE,
         who: Who::Holds(history::Role::Leader),
-        meaning: "the ZooKeeper server that leads and has its quorum",
+        meaning: "the ZooKeeper leader with an established quorum",
     },
     SelectorSpec {
         name: "zk-follower",
         of: SERVER_ROLE,
         who: Who::Holds(history::Role::Follower),
-        meaning: "the ZooKeeper servers that follow and serve",
+        meaning: "the ZooKeeper followers that are serving clients",
     },
     SelectorSpec {
         name: "zk-minority",
         of: SERVER_ROLE,
         who: Who::Minority,
-        meaning: "as many servers of each ZooKeeper ensemble as a majority can lose",
+        meaning: "the largest minority of each ZooKeeper ensemble (the quorum survives its loss)",
     },
     SelectorSpec {
         name: "zk-majority",
         of: SERVER_ROLE,
         who: Who::Majority,
-        meaning: "so many servers of each ZooKeeper ensemble that the rest is no quorum",
+        meaning: "the smallest majority of each ZooKeeper ensemble (its loss breaks the quorum)",
     },
 ];
 
@@ -185,12 +186,19 @@ fn first_voters(
     if !(is_plain && placed.config.get(switch)) {
         return match joiners.count() {
             0 => Ok(None),
-            _ => Err(format!("{} needs {}, without groups or an oracle", key.name, switch.name)),
+            _ => Err(format!(
+                "{} requires {} and cannot be combined with groups or an oracle",
+                key.name, switch.name
+            )),
         };
     }
     let sids = members.iter().map(|(sid, _)| *sid);
     if sids.clone().any(|sid| Voters::SID_MAX < sid) {
-        return Err(format!("{} is modelled for {} servers", switch.name, Voters::SID_MAX.0));
+        return Err(format!(
+            "{} is modelled for at most {} servers",
+            switch.name,
+            Voters::SID_MAX.0
+        ));
     }
     Ok(Some(sids.filter(|sid| *sid == me || !joiners.contains(*sid)).collect()))
 }
@@ -208,9 +216,9 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     });
     let ensemble: Vec<_> = members.iter().map(|(sid, member)| (*sid, member.process)).collect();
     let me = ensemble.iter().find(|(_, process)| *process == seat.process);
-    let me = me.ok_or("a server is one of the servers")?.0;
+    let me = me.ok_or("it is not a member of the ensemble")?.0;
     if 255 < me.0 {
-        return Err("myid is at most 255".to_owned());
+        return Err("myid must be at most 255".to_owned());
     }
     let name = match stands_alone.then_some(&placed.name).or(seat.group.as_ref()) {
         Some(ensemble) => format!("{LOG}/{ensemble}"),

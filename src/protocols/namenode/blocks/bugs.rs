@@ -13,16 +13,16 @@ pub const BUGS: [Bug<Rules>; 7] = [
         name: "HDFS-1972",
         entry: "H23",
         difficulty: Difficulty::F1,
-        meaning: "a new active removes copies that are too many while what the old one has ordered \
-                  removed is still counted",
+        meaning: "a new active NameNode deletes excess replicas while still counting replicas \
+                  that the old active has invalidated",
         plant: |rules| rules.doubts_after_failover = false,
     },
     Bug {
         name: "HDFS-2742",
         entry: "H24",
         difficulty: Difficulty::F1,
-        meaning: "reports that wait for their edits are looked at when a standby is promoted and \
-                  not before, behind newer ones",
+        meaning: "a standby NameNode processes queued block reports only at promotion, after \
+                  newer reports",
         plant: |rules| {
             rules.looks_at_each_edit = false;
             rules.newest_counts = false;
@@ -33,38 +33,39 @@ pub const BUGS: [Bug<Rules>; 7] = [
         name: "HDFS-2753",
         entry: "H27",
         difficulty: Difficulty::F2,
-        meaning: "safe mode is not looked at again when edits change how many blocks there are",
+        meaning: "a NameNode does not re-evaluate safe mode when edits change the block count",
         plant: |rules| rules.counts_after_edits = false,
     },
     Bug {
         name: "HDFS-6289",
         entry: "H26",
         difficulty: Difficulty::F2,
-        meaning: "what a dead DataNode has said waits on, and a promotion that comes upon it fails",
+        meaning: "block reports from a dead DataNode stay queued and make the next transition to \
+                  active fail",
         plant: |rules| rules.forgets_the_dead = false,
     },
     Bug {
         name: "HDFS-12914",
         entry: "H28",
         difficulty: Difficulty::F1,
-        meaning: "a full report that comes after its lease has expired is dropped, and its \
-                  DataNode believes that it was heard",
+        meaning: "a NameNode drops a full block report whose lease has expired, but the DataNode \
+                  treats it as accepted",
         plant: |rules| rules.refuses_late_reports = false,
     },
     Bug {
         name: "HDFS-17453",
         entry: "H25",
         difficulty: Difficulty::F2,
-        meaning: "what a DataNode said of a block waits on although it has said something newer, \
-                  and counts again at a promotion",
+        meaning: "a superseded block report stays queued on the standby NameNode and is applied \
+                  at promotion",
         plant: |rules| rules.newest_counts = false,
     },
     Bug {
         name: "HDFS-17861",
         entry: "H33",
         difficulty: Difficulty::F2, // the catalogue says F1, of a cause that it has guessed
-        meaning: "a recovery removes an empty last block, cannot close the file and logs nothing; \
-                  the edit of a later close fits no standby",
+        meaning: "lease recovery removes an empty last block without logging an edit when it \
+                  cannot close the file; standbys cannot apply the later close",
         plant: |rules| rules.logs_removed_block = false,
     },
 ];

@@ -28,7 +28,7 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
     InterfaceSpec {
         name: "CopyJob",
         kinds: &["run", "ended"],
-        meaning: "an operator and whoever schedules DistCp",
+        meaning: "between an operator and the DistCp scheduler",
     },
     InterfaceSpec {
         name: "QJournalProtocol",
@@ -50,12 +50,12 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
             "ping",
             "response",
         ],
-        meaning: "a NameNode and a JournalNode",
+        meaning: "between a NameNode and a JournalNode",
     },
     InterfaceSpec {
         name: "JournalHttp",
         kinds: &["GET segment", "part", "end", "not found"],
-        meaning: "whoever reads a segment and a JournalNode",
+        meaning: "between a reader of edit log segments and a JournalNode",
     },
     InterfaceSpec {
         name: "HAServiceProtocol",
@@ -67,12 +67,12 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
             "ping",
             "response",
         ],
-        meaning: "a failover controller or an operator and a NameNode",
+        meaning: "between a ZKFC or an operator and a NameNode",
     },
     InterfaceSpec {
         name: "ZKFCProtocol",
         kinds: &["cedeActive", "gracefulFailover", "ping", "response"],
-        meaning: "an operator or a failover controller and another controller",
+        meaning: "between an operator or a ZKFC and another ZKFC",
     },
     InterfaceSpec {
         name: "NamenodeProtocol",
@@ -84,7 +84,7 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
             "ping",
             "response",
         ],
-        meaning: "a standby or a Secondary NameNode and the active one",
+        meaning: "between a standby or Secondary NameNode and the active NameNode",
     },
     InterfaceSpec {
         name: "NnHttp",
@@ -100,7 +100,7 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
             "image",
             "edits",
         ],
-        meaning: "whoever fetches or uploads an image and a NameNode",
+        meaning: "between an HTTP client and a NameNode",
     },
     InterfaceSpec {
         name: "ClientProtocol",
@@ -126,7 +126,7 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
             "ping",
             "response",
         ],
-        meaning: "a client and a NameNode",
+        meaning: "between a client and a NameNode",
     },
     InterfaceSpec {
         name: "DatanodeProtocol",
@@ -139,21 +139,21 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
             "ping",
             "response",
         ],
-        meaning: "a DataNode and a NameNode",
+        meaning: "between a DataNode and a NameNode",
     },
     InterfaceSpec {
         name: "DataTransferProtocol",
         kinds: &data_transfer::KINDS,
-        meaning: "a client or a DataNode and a DataNode",
+        meaning: "between a client and a DataNode, or two DataNodes",
     },
     InterfaceSpec {
         name: "Nfs",
         kinds: &["OPEN", "WRITE+COMMIT", "RENAME", "REMOVE", "READDIR", "READ", "GETATTR", "reply"],
-        meaning: "a NameNode and the filer with its shared edits",
+        meaning: "between a NameNode and the NFS server for shared edits",
     },
     InterfaceSpec {
         name: "ClientAdmin",
         kinds: &["stop-load", "audit", "delete-written", "set-replication"],
-        meaning: "whoever runs a scenario and its HDFS clients",
+        meaning: "between the simulator and its HDFS clients",
     },
 ];

@@ -98,7 +98,10 @@ impl Methods {
                 Ok(Method::Shell { outcome: shells.outcome(command) })
             }
             Ok(Line::Powershell) => Ok(Method::Powershell),
-            Err(line) => Err(format!("cannot read the fencing method \"{line}\"")),
+            Err(line) => Err(format!(
+                "invalid fencing method \"{line}\"; expected a method such as sshfence or \
+                     shell(COMMAND)"
+            )),
         };
         match lines(text).map(read).collect() {
             Ok(methods) => Methods::Configured(methods),
@@ -201,8 +204,9 @@ impl Shells {
 }
 
 fn parse_row(line: &str, span: SimDuration) -> Result<(String, Shell), String> {
-    let wrong =
-        || format!("expected \"command => success|failure|hang [after SPAN]\" in \"{line}\"");
+    let wrong = || {
+        format!("expected \"command => success|failure|hang [after DURATION]\", found \"{line}\"")
+    };
     let (command, outcome) = line.rsplit_once("=>").ok_or_else(wrong)?;
     let (end, after) = match outcome.split_once(" after ") {
         Some((end, text)) => (end, crate::engine::config::parse_span(text, None)?),

@@ -24,8 +24,8 @@ impl Record for Scripts {
 /// The command.
 pub const CHANGE: CommandSpec = CommandSpec {
     name: "fencing-scripts",
-    meaning: "success|failure|hang [CONTROLLER...]: how every fencing script ends from now on that \
-              these run, or all; one that succeeds has done nothing",
+    meaning: "success|failure|hang [ZKFC...]: sets the result of later fencing scripts on these \
+              ZKFCs (default: all); success does not actually fence the NameNode",
     aimed: false,
     tried: ("", &[]),
     give: change,

@@ -10,25 +10,26 @@ use crate::systems::registry::{MarkSpec, NoteSpec};
 pub const PROMISED: MarkSpec = MarkSpec {
     name: "qjm/new-epoch:promised",
     ends_phase: None,
-    meaning: "a JournalNode has a promise on disk and has not answered yet",
+    meaning: "a JournalNode has persisted a promised epoch but not yet replied",
 };
 /// `journal`: the batch is on disk, its writer has not heard of it.
 pub const SYNCED: MarkSpec = MarkSpec {
     name: "jn/journal:synced",
     ends_phase: None,
-    meaning: "a JournalNode has a batch on disk and has not answered yet",
+    meaning: "a JournalNode has synced a batch of edits but not yet replied",
 };
 /// `acceptRecovery`: decided, and the downloaded segment is not yet in its place.
 pub const DECIDED: MarkSpec = MarkSpec {
     name: "qjm/accept-recovery:decided",
     ends_phase: None,
-    meaning: "a JournalNode has a recovery decision on disk and has not moved the segment in",
+    meaning: "a JournalNode has persisted a recovery decision but not yet moved the segment into \
+              place",
 };
 /// `finalizeLogSegment`: renamed, not answered.
 pub const FINALIZED: MarkSpec = MarkSpec {
     name: "jn/segment:finalized",
     ends_phase: None,
-    meaning: "a JournalNode has renamed a segment to its final name and has not answered yet",
+    meaning: "a JournalNode has finalized a segment but not yet replied",
 };
 
 /// All marks of a JournalNode.
@@ -37,7 +38,7 @@ pub const MARKS: &[MarkSpec] = &[PROMISED, SYNCED, DECIDED, FINALIZED];
 /// A request of a writer that was deposed.
 pub const REFUSED_EPOCH: NoteSpec = NoteSpec {
     name: "jn/refused-epoch",
-    phrase: "refused a writer whose epoch is below the promise {0}",
+    phrase: "rejected a writer with an epoch below the promised epoch {0}",
     headline: true,
 };
 

@@ -25,7 +25,8 @@ const fn ms(ms: u64) -> SimDuration {
 }
 
 key_table! {
-    /// From the start of the JVM to its open ports; assumption.
+    /// Time from JournalNode JVM start until its ports are open (milliseconds). The default is an
+    /// assumption.
     HADR_JOURNALNODE_JVM_START: SimDuration {
         name: "hadr.journalnode.jvm-start",
         unit: Millis,
@@ -33,7 +34,8 @@ key_table! {
         sweep: (ms(0), ms(20_000)),
         mechanism: "hdfs/journalnode-start",
     }
-    /// A handler's work on a call, beside the disk; assumption.
+    /// Handler processing time per call, excluding disk I/O (milliseconds). The default is an
+    /// assumption.
     HADR_JOURNALNODE_CALL_WORK: SimDuration {
         name: "hadr.journalnode.call-work",
         unit: Millis,
@@ -41,8 +43,8 @@ key_table! {
         sweep: (us(1), ms(10)),
         mechanism: "hdfs/journalnode",
     }
-    /// The same on a call that comes once in a term or a segment: code that runs for the first
-    /// time. 3 ms and more were measured on a busy machine.
+    /// Handler processing time for calls made once per epoch or segment, which run cold code
+    /// (milliseconds). Measured at 3 ms or more on a busy machine.
     HADR_JOURNALNODE_RARE_CALL_WORK: SimDuration {
         name: "hadr.journalnode.rare-call-work",
         unit: Millis,
@@ -50,7 +52,8 @@ key_table! {
         sweep: (us(1), ms(200)),
         mechanism: "hdfs/journalnode",
     }
-    /// Decoding one edit while a segment is scanned for its end; assumption.
+    /// Time to decode one edit when scanning a segment (milliseconds). The default is an
+    /// assumption.
     HADR_JOURNALNODE_SCAN_WORK: SimDuration {
         name: "hadr.journalnode.scan-work",
         unit: Millis,
@@ -58,7 +61,7 @@ key_table! {
         sweep: (us(1), ms(1)),
         mechanism: "hdfs/journalnode",
     }
-    /// Heap of a JournalNode, of which its cache may fill a share; bytes; assumption.
+    /// JournalNode heap size, used to size the edit cache (bytes). The default is an assumption.
     HADR_JOURNALNODE_HEAP: u64 {
         name: "hadr.journalnode.heap",
         unit: Bytes,
@@ -66,8 +69,8 @@ key_table! {
         sweep: (67_108_864, 17_179_869_184),
         mechanism: "hdfs/journalnode-cache",
     }
-    /// Whether whoever starts a JournalNode that has lost its disk first copies `VERSION` from
-    /// another one. It then votes, and has forgotten what it promised and stored.
+    /// Whether the operator copies `VERSION` from a peer before starting a JournalNode that lost
+    /// its disk. The node then joins quorums without its earlier promises and edits.
     HADR_JOURNALNODE_COPIES_VERSION: bool {
         name: "hadr.journalnode.copies-version",
         unit: Plain,

@@ -196,7 +196,7 @@ impl Storage {
                 ctx.replace(files.version(), Number(namespace), disk);
             }
             Ask::Answer(reply) => return Some(reply),
-            Ask::Exit => ctx.exit("exit(1): error reported on the file of a new segment"),
+            Ask::Exit => ctx.exit("exit(1): I/O error on a new edit log segment"),
         }
         None
     }

@@ -13,8 +13,8 @@ const fn ms(ms: u64) -> SimDuration {
 }
 
 key_table! {
-    /// Class that finds the active: `ConfiguredFailoverProxyProvider`,
-    /// `RequestHedgingProxyProvider`, `ObserverReadProxyProvider`.
+    /// Class that locates the active NameNode: `ConfiguredFailoverProxyProvider`,
+    /// `RequestHedgingProxyProvider` or `ObserverReadProxyProvider`.
     DFS_CLIENT_FAILOVER_PROXY_PROVIDER: &'static str {
         name: "dfs.client.failover.proxy.provider",
         suffix: Nameservice,
@@ -23,7 +23,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/client",
     }
-    /// Whether a client calls a NameNode that refuses it again and again, before it fails over.
+    /// Whether a client retries a NameNode that refuses connections before failing over.
     DFS_CLIENT_RETRY_POLICY_ENABLED: bool {
         name: "dfs.client.retry.policy.enabled",
         unit: Plain,
@@ -31,7 +31,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/client",
     }
-    /// Its pauses then: pairs of milliseconds and how often.
+    /// Schedule of the client retry policy, as pairs of delay in milliseconds and retry count.
     DFS_CLIENT_RETRY_POLICY_SPEC: &'static str {
         name: "dfs.client.retry.policy.spec",
         unit: Plain,
@@ -39,7 +39,7 @@ key_table! {
         sweep: ("1000,1", "10000,6,60000,10"),
         mechanism: "hdfs/client",
     }
-    /// Failovers after which a client's call fails.
+    /// Maximum number of client failovers before a call fails.
     DFS_CLIENT_FAILOVER_MAX_ATTEMPTS: u64 {
         name: "dfs.client.failover.max.attempts",
         unit: Plain,
@@ -47,7 +47,7 @@ key_table! {
         sweep: (1, 100),
         mechanism: "hdfs/client",
     }
-    /// First back-off of a client between failovers; doubles each time; milliseconds.
+    /// Initial client backoff between failovers (milliseconds). Doubles with each attempt.
     DFS_CLIENT_FAILOVER_SLEEP_BASE_MILLIS: SimDuration {
         name: "dfs.client.failover.sleep.base.millis",
         unit: Millis,
@@ -56,7 +56,7 @@ key_table! {
         sweep: (ms(10), ms(5_000)),
         mechanism: "hdfs/client",
     }
-    /// Longest back-off of a client between failovers; milliseconds.
+    /// Maximum client backoff between failovers (milliseconds).
     DFS_CLIENT_FAILOVER_SLEEP_MAX_MILLIS: SimDuration {
         name: "dfs.client.failover.sleep.max.millis",
         unit: Millis,
@@ -65,7 +65,7 @@ key_table! {
         sweep: (ms(500), ms(60_000)),
         mechanism: "hdfs/client",
     }
-    /// Repeats of a client's connection that timed out, before it fails over.
+    /// Retries after a connect timeout before a client fails over.
     DFS_CLIENT_FAILOVER_CONNECTION_RETRIES_ON_TIMEOUTS: u64 {
         name: "dfs.client.failover.connection.retries.on.timeouts",
         unit: Plain,
@@ -73,7 +73,7 @@ key_table! {
         sweep: (0, 45),
         mechanism: "hdfs/client",
     }
-    /// Repeats of a client's refused connection; without effect on HDFS clients.
+    /// Retries after a refused connection. Has no effect on HDFS clients.
     DFS_CLIENT_FAILOVER_CONNECTION_RETRIES: u64 {
         name: "dfs.client.failover.connection.retries",
         unit: Plain,
@@ -90,8 +90,9 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/client",
     }
-    /// How long after its last word from the active NameNode a client reads from an observer
-    /// without `msync`; milliseconds; 0: each read has one. By stock for ever, upstream's -1.
+    /// Time since its last contact with the active NameNode after which a client calls `msync`
+    /// before an observer read (milliseconds). 0 means before every read. The default is never (-1
+    /// in Hadoop).
     DFS_CLIENT_FAILOVER_OBSERVER_AUTO_MSYNC_PERIOD: SimDuration {
         name: "dfs.client.failover.observer.auto-msync-period",
         suffix: Nameservice,
@@ -100,7 +101,7 @@ key_table! {
         sweep: (ms(0), ms(60_000)),
         mechanism: "hdfs/observer",
     }
-    /// How long a client that has found no observer does not look for one; milliseconds.
+    /// Delay before a client that found no observer probes for one again (milliseconds).
     DFS_CLIENT_FAILOVER_OBSERVER_PROBE_RETRY_PERIOD: SimDuration {
         name: "dfs.client.failover.observer.probe.retry.period",
         unit: Millis,
@@ -108,7 +109,7 @@ key_table! {
         sweep: (ms(1_000), ms(600_000)),
         mechanism: "hdfs/observer",
     }
-    /// Repeats at one NameNode that asks for a retry, after which a call fails.
+    /// Maximum retries on one NameNode that returns a retriable error.
     DFS_CLIENT_RETRY_MAX_ATTEMPTS: u64 {
         name: "dfs.client.retry.max.attempts",
         unit: Plain,
@@ -116,7 +117,7 @@ key_table! {
         sweep: (1, 50),
         mechanism: "hdfs/client",
     }
-    /// How many copies a client's files get.
+    /// Replication factor of new files.
     DFS_REPLICATION: u64 {
         name: "dfs.replication",
         unit: Plain,
@@ -125,7 +126,7 @@ key_table! {
         sweep: (1, 5),
         mechanism: "hdfs/placement",
     }
-    /// Most bytes of a block.
+    /// Maximum block size (bytes).
     DFS_BLOCKSIZE: u64 {
         name: "dfs.blocksize",
         deprecated: &["dfs.block.size"],
@@ -135,9 +136,8 @@ key_table! {
         sweep: (1_048_576, 1_073_741_824),
         mechanism: "hdfs/pipeline",
     }
-    /// How long a client waits for a DataNode, and a DataNode for the next; milliseconds. Five
-    /// seconds more for each DataNode behind. 0 is no limit to a client, and leaves a DataNode
-    /// those seconds alone.
+    /// Read timeout on connections to a DataNode (milliseconds). Each downstream DataNode adds 5 s.
+    /// With 0, clients have no timeout and DataNodes use only the added time.
     DFS_CLIENT_SOCKET_TIMEOUT: SimDuration {
         name: "dfs.client.socket-timeout",
         deprecated: &["dfs.socket.timeout"],
@@ -148,7 +148,7 @@ key_table! {
         sweep: (SimDuration::from_secs(3), SimDuration::from_secs(600)),
         mechanism: "hdfs/pipeline",
     }
-    /// Pipelines that a client tries for a new block before it gives up.
+    /// Number of pipelines that a client tries for a new block before the write fails.
     DFS_CLIENT_BLOCK_WRITE_RETRIES: u64 {
         name: "dfs.client.block.write.retries",
         unit: Plain,
@@ -156,7 +156,8 @@ key_table! {
         sweep: (0, 10),
         mechanism: "hdfs/pipeline",
     }
-    /// First pause of a client whose file cannot be closed yet; it doubles; milliseconds.
+    /// Initial retry delay when a file cannot be closed yet (milliseconds). Doubles with each
+    /// attempt.
     DFS_CLIENT_LOCATE_FOLLOWING_BLOCK_INITIAL_DELAY_MS: SimDuration {
         name: "dfs.client.block.write.locateFollowingBlock.initial.delay.ms",
         unit: Millis,
@@ -165,7 +166,7 @@ key_table! {
         sweep: (SimDuration::from_millis(10), SimDuration::from_secs(10)),
         mechanism: "hdfs/pipeline",
     }
-    /// How often it tries again.
+    /// Number of retries when a file cannot be closed yet.
     DFS_CLIENT_LOCATE_FOLLOWING_BLOCK_RETRIES: u64 {
         name: "dfs.client.block.write.locateFollowingBlock.retries",
         unit: Plain,
@@ -173,8 +174,8 @@ key_table! {
         sweep: (0, 20),
         mechanism: "hdfs/pipeline",
     }
-    /// When a client asks for another DataNode in the place of one that failed: NEVER, DEFAULT (one
-    /// is left of three), ALWAYS.
+    /// When a client replaces a failed DataNode in a pipeline: NEVER, DEFAULT (when one of three
+    /// remains) or ALWAYS.
     DFS_CLIENT_REPLACE_DATANODE_POLICY: &'static str {
         name: "dfs.client.block.write.replace-datanode-on-failure.policy",
         unit: Plain,
@@ -182,7 +183,7 @@ key_table! {
         sweep: ("NEVER", "ALWAYS"),
         mechanism: "hdfs/pipeline",
     }
-    /// Whether it goes on if there is none.
+    /// Whether a write continues when no replacement DataNode is available.
     DFS_CLIENT_REPLACE_DATANODE_BEST_EFFORT: bool {
         name: "dfs.client.block.write.replace-datanode-on-failure.best-effort",
         unit: Plain,
@@ -190,7 +191,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/pipeline",
     }
-    /// Rounds through all copies of a block before a reader gives up.
+    /// Passes over all replicas of a block before a read fails.
     DFS_CLIENT_MAX_BLOCK_ACQUIRE_FAILURES: u64 {
         name: "dfs.client.max.block.acquire.failures",
         unit: Plain,
@@ -198,7 +199,7 @@ key_table! {
         sweep: (0, 10),
         mechanism: "hdfs/reader",
     }
-    /// What the pauses between them grow by; milliseconds.
+    /// Increase in delay after each failed pass over a block's replicas (milliseconds).
     DFS_CLIENT_RETRY_WINDOW_BASE: SimDuration {
         name: "dfs.client.retry.window.base",
         unit: Millis,
@@ -207,8 +208,8 @@ key_table! {
         sweep: (SimDuration::from_millis(100), SimDuration::from_secs(30)),
         mechanism: "hdfs/reader",
     }
-    /// The one NameNode that measured clients call, as when `fs.defaultFS` names its host; empty:
-    /// they call the nameservice.
+    /// The only NameNode that workload clients call, as if `fs.defaultFS` named its host. If empty,
+    /// they use the nameservice.
     HADR_CLIENT_NAMENODE: &'static str {
         name: "hadr.client.namenode",
         unit: Plain,
@@ -216,8 +217,8 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/client",
     }
-    /// Whether measured clients of the namespace end unless their nameservice has a proxy provider
-    /// with its package, as real ones do; else they take `ConfiguredFailoverProxyProvider`.
+    /// Whether namespace workload clients exit, as real clients do, if their nameservice has no
+    /// fully qualified proxy provider. If false, they use `ConfiguredFailoverProxyProvider`.
     HADR_CLIENT_NEEDS_PROVIDER: bool {
         name: "hadr.client.needs-provider",
         unit: Plain,
@@ -225,7 +226,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/client",
     }
-    /// How much a measured client writes into a file; assumption.
+    /// Size of each file that a workload client writes (bytes). The default is an assumption.
     HADR_CLIENT_FILE_BYTES: u64 {
         name: "hadr.client.file-bytes",
         unit: Bytes,
@@ -233,8 +234,7 @@ key_table! {
         sweep: (1, 134_217_728),
         mechanism: "hdfs/pipeline",
     }
-    /// How many of its files a measured client keeps; it deletes the oldest, as whoever rotates
-    /// logs. 0: all of them.
+    /// Number of files that a workload client retains before deleting the oldest. 0 keeps all.
     HADR_CLIENT_FILES_KEPT: u64 {
         name: "hadr.client.files-kept",
         unit: Plain,

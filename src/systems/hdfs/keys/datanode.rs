@@ -17,7 +17,7 @@ const fn s(s: u64) -> SimDuration {
 }
 
 key_table! {
-    /// From one heartbeat of a DataNode to the next; seconds.
+    /// Interval between DataNode heartbeats (seconds).
     DFS_HEARTBEAT_INTERVAL: SimDuration {
         name: "dfs.heartbeat.interval",
         unit: Secs,
@@ -26,8 +26,8 @@ key_table! {
         sweep: (s(1), s(30)),
         mechanism: "hdfs/datanodes",
     }
-    /// How often a NameNode looks for dead DataNodes; one is dead after twice this and ten
-    /// heartbeats; milliseconds.
+    /// Interval between checks for dead DataNodes (milliseconds). A DataNode is dead after twice
+    /// this interval plus ten heartbeat intervals.
     DFS_NAMENODE_HEARTBEAT_RECHECK_INTERVAL: SimDuration {
         name: "dfs.namenode.heartbeat.recheck-interval",
         deprecated: &["heartbeat.recheck.interval"],
@@ -37,7 +37,7 @@ key_table! {
         sweep: (ms(10_000), ms(600_000)),
         mechanism: "hdfs/datanodes",
     }
-    /// Silence after which a DataNode is stale; milliseconds.
+    /// Time without a heartbeat after which a DataNode is stale (milliseconds).
     DFS_NAMENODE_STALE_DATANODE_INTERVAL: SimDuration {
         name: "dfs.namenode.stale.datanode.interval",
         unit: Millis,
@@ -63,7 +63,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/datanodes",
     }
-    /// How long a writer may be silent before its files are closed for it; seconds.
+    /// Time without a lease renewal after which the NameNode closes a writer's files (seconds).
     DFS_NAMENODE_LEASE_HARD_LIMIT_SEC: SimDuration {
         name: "dfs.namenode.lease-hard-limit-sec",
         unit: Secs,
@@ -72,7 +72,7 @@ key_table! {
         sweep: (s(60), s(3_600)),
         mechanism: "hdfs/leases",
     }
-    /// DataNodes that may send a full report at one time.
+    /// Maximum number of DataNodes that may send a full block report concurrently.
     DFS_NAMENODE_MAX_FULL_BLOCK_REPORT_LEASES: u64 {
         name: "dfs.namenode.max.full.block.report.leases",
         unit: Plain,
@@ -81,7 +81,7 @@ key_table! {
         sweep: (1, 100),
         mechanism: "hdfs/block-reports",
     }
-    /// For how long one of them may; milliseconds.
+    /// Duration of a full block report lease (milliseconds).
     DFS_NAMENODE_FULL_BLOCK_REPORT_LEASE_LENGTH_MS: SimDuration {
         name: "dfs.namenode.full.block.report.lease.length.ms",
         unit: Millis,
@@ -91,7 +91,7 @@ key_table! {
         sweep: (ms(1_000), ms(3_600_000)),
         mechanism: "hdfs/block-reports",
     }
-    /// From one full report to the next; milliseconds.
+    /// Interval between full block reports (milliseconds).
     DFS_BLOCKREPORT_INTERVAL_MSEC: SimDuration {
         name: "dfs.blockreport.intervalMsec",
         unit: Millis,
@@ -101,7 +101,7 @@ key_table! {
         sweep: (ms(60_000), ms(86_400_000)),
         mechanism: "hdfs/block-reports",
     }
-    /// Blocks that are given to DataNodes to copy in a round, for each live DataNode.
+    /// Blocks scheduled for re-replication per iteration and live DataNode.
     DFS_NAMENODE_REPLICATION_WORK_MULTIPLIER_PER_ITERATION: u64 {
         name: "dfs.namenode.replication.work.multiplier.per.iteration",
         unit: Plain,
@@ -110,7 +110,7 @@ key_table! {
         sweep: (1, 100),
         mechanism: "hdfs/redundancy",
     }
-    /// Blocks that a DataNode copies at one time.
+    /// Maximum concurrent replication streams per DataNode.
     DFS_NAMENODE_REPLICATION_MAX_STREAMS: u64 {
         name: "dfs.namenode.replication.max-streams",
         deprecated: &["dfs.max-repl-streams"],
@@ -119,7 +119,7 @@ key_table! {
         sweep: (1, 100),
         mechanism: "hdfs/redundancy",
     }
-    /// The same where a block has one copy left.
+    /// Maximum concurrent replication streams per DataNode for blocks with one replica left.
     DFS_NAMENODE_REPLICATION_MAX_STREAMS_HARD_LIMIT: u64 {
         name: "dfs.namenode.replication.max-streams-hard-limit",
         unit: Plain,
@@ -127,7 +127,7 @@ key_table! {
         sweep: (1, 200),
         mechanism: "hdfs/redundancy",
     }
-    /// From one round to the next; seconds.
+    /// Interval between re-replication iterations (seconds).
     DFS_NAMENODE_REDUNDANCY_INTERVAL_SECONDS: SimDuration {
         name: "dfs.namenode.redundancy.interval.seconds",
         deprecated: &["dfs.namenode.replication.interval", "dfs.replication.interval"],
@@ -137,7 +137,7 @@ key_table! {
         sweep: (s(1), s(60)),
         mechanism: "hdfs/redundancy",
     }
-    /// How long a copy may take before it is ordered anew; seconds.
+    /// Time after which a pending block replication is rescheduled (seconds).
     DFS_NAMENODE_RECONSTRUCTION_PENDING_TIMEOUT_SEC: SimDuration {
         name: "dfs.namenode.reconstruction.pending.timeout-sec",
         deprecated: &[
@@ -150,7 +150,7 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "hdfs/redundancy",
     }
-    /// Copies that a DataNode is told to remove with one heartbeat.
+    /// Maximum replica deletions sent to a DataNode per heartbeat.
     DFS_BLOCK_INVALIDATE_LIMIT: u64 {
         name: "dfs.block.invalidate.limit",
         unit: Plain,
@@ -166,8 +166,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/pipeline",
     }
-    /// How long a DataNode waits for another one that takes nothing from it; milliseconds. 0 is no
-    /// limit here; clients of 3.4.1 fail at once with it (`DataStreamer.waitForAckedSeqno`).
+    /// Timeout for a write from one DataNode to another (milliseconds). 0 disables it in the model,
+    /// but makes real 3.4.1 clients fail immediately (`DataStreamer.waitForAckedSeqno`).
     DFS_DATANODE_SOCKET_WRITE_TIMEOUT: SimDuration {
         name: "dfs.datanode.socket.write.timeout",
         unit: Millis,
@@ -177,7 +177,7 @@ key_table! {
         sweep: (ms(10_000), ms(960_000)),
         mechanism: "hdfs/redundancy",
     }
-    /// The script that tells racks; without one all DataNodes are in one.
+    /// Rack awareness script. Without one, all DataNodes are in the same rack.
     NET_TOPOLOGY_SCRIPT_FILE_NAME: &'static str {
         name: "net.topology.script.file.name",
         deprecated: &["topology.script.file.name"],
@@ -186,7 +186,7 @@ key_table! {
         sweep: ("", "/etc/hadoop/conf/topology.sh"),
         mechanism: "hdfs/placement",
     }
-    /// What the topology script answers for a host: its `rack`, or its `region`, so that copies lie
+    /// Location that the topology script returns for a host: `rack`, or `region` to place replicas
     /// in two cities.
     HADR_TOPOLOGY_LEVEL: &'static str {
         name: "hadr.topology.level",
@@ -195,7 +195,8 @@ key_table! {
         sweep: ("rack", "region"),
         mechanism: "hdfs/placement",
     }
-    /// How many DataNodes of a rack a process stands for: they live and die together.
+    /// Number of DataNodes in a rack that one simulated process represents. They fail and recover
+    /// together.
     HADR_DATANODE_STANDS_FOR: u64 {
         name: "hadr.datanode.stands-for",
         unit: Plain,
@@ -203,7 +204,8 @@ key_table! {
         sweep: (1, 1_000),
         mechanism: "hdfs/datanodes",
     }
-    /// From a DataNode's start to its first call of a NameNode; assumption.
+    /// Time from DataNode start until its first call to a NameNode (milliseconds). The default is
+    /// an assumption.
     HADR_DATANODE_START: SimDuration {
         name: "hadr.datanode.start",
         unit: Millis,
@@ -211,8 +213,8 @@ key_table! {
         sweep: (ms(0), ms(600_000)),
         mechanism: "hdfs/datanodes",
     }
-    /// Mean time until a DataNode's threads tell of a block that has come. Where the writer is
-    /// faster, its file cannot be closed yet: one in seven of 885 measured ones.
+    /// Mean delay before a DataNode reports a received block (milliseconds). A faster writer must
+    /// retry closing its file, as happened for one in seven of 885 measured files.
     HADR_DATANODE_REPORT_WAKE: SimDuration {
         name: "hadr.datanode.report-wake",
         unit: Millis,
@@ -220,7 +222,8 @@ key_table! {
         sweep: (ms(0), ms(100)),
         mechanism: "hdfs/block-reports",
     }
-    /// A NameNode's work on a copy in a report, under the namesystem lock; assumption.
+    /// Time under the namesystem lock per replica in a block report (milliseconds). The default is
+    /// an assumption.
     HADR_NAMENODE_REPORT_WORK: SimDuration {
         name: "hadr.namenode.report-work",
         unit: Millis,

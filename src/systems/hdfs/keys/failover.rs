@@ -13,7 +13,8 @@ const fn ms(ms: u64) -> SimDuration {
 }
 
 key_table! {
-    /// Whether ZooKeeper decides who is active; plain `haadmin` transitions are then refused.
+    /// Whether the active NameNode is elected through ZooKeeper. If so, unforced `haadmin`
+    /// transitions are rejected.
     DFS_HA_AUTOMATIC_FAILOVER_ENABLED: bool {
         name: "dfs.ha.automatic-failover.enabled",
         suffix: Nameservice,
@@ -22,7 +23,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/zkfc",
     }
-    /// Fencing methods in order, one a line: `sshfence`, `sshfence(user:port)`, `shell(command)`.
+    /// Fencing methods to try in order, one per line: `sshfence`, `sshfence(user:port)` or
+    /// `shell(command)`.
     DFS_HA_FENCING_METHODS: &'static str {
         name: "dfs.ha.fencing.methods",
         suffix: NameNode,
@@ -31,7 +33,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/fencing",
     }
-    /// Limit of opening an ssh session for fencing; milliseconds. 0 is no limit.
+    /// SSH connect timeout for fencing (milliseconds). 0 disables the timeout.
     DFS_HA_FENCING_SSH_CONNECT_TIMEOUT: SimDuration {
         name: "dfs.ha.fencing.ssh.connect-timeout",
         unit: Millis,
@@ -41,7 +43,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/fencing",
     }
-    /// Private keys of `sshfence`; without one it cannot log in.
+    /// Private key files for `sshfence`, which cannot log in without one.
     DFS_HA_FENCING_SSH_PRIVATE_KEY_FILES: &'static str {
         name: "dfs.ha.fencing.ssh.private-key-files",
         unit: Plain,
@@ -49,7 +51,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/fencing",
     }
-    /// Port on which a controller serves its peers.
+    /// RPC port of the ZKFC.
     DFS_HA_ZKFC_PORT: u64 {
         name: "dfs.ha.zkfc.port",
         suffix: NameNode,
@@ -58,8 +60,8 @@ key_table! {
         sweep: (1_024, 65_535),
         mechanism: "hdfs/zkfc",
     }
-    /// Limit of connecting and of reading the thread dump of an unhealthy NameNode; milliseconds;
-    /// 0 takes none.
+    /// Connect and read timeout for fetching an unhealthy NameNode's thread dump (milliseconds). 0
+    /// skips the dump.
     DFS_HA_ZKFC_NN_HTTP_TIMEOUT_MS: SimDuration {
         name: "dfs.ha.zkfc.nn.http.timeout.ms",
         unit: Millis,
@@ -68,7 +70,8 @@ key_table! {
         sweep: (ms(0), ms(60_000)),
         mechanism: "hdfs/health-monitor",
     }
-    /// ZooKeeper session that the elector asks for; milliseconds; the server has its bounds.
+    /// ZooKeeper session timeout that the ZKFC requests (milliseconds). The server clamps it to its
+    /// own limits.
     HA_ZOOKEEPER_SESSION_TIMEOUT_MS: SimDuration {
         name: "ha.zookeeper.session-timeout.ms",
         suffix: NameNode,
@@ -79,7 +82,7 @@ key_table! {
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "hdfs/elector",
     }
-    /// Node under which the locks of the nameservices lie.
+    /// Parent znode of the nameservices' election locks.
     HA_ZOOKEEPER_PARENT_ZNODE: &'static str {
         name: "ha.zookeeper.parent-znode",
         suffix: NameNode,
@@ -88,7 +91,7 @@ key_table! {
         sweep: ("/hadoop-ha", "/hadoop-ha"),
         mechanism: "hdfs/elector",
     }
-    /// Pause before the monitor makes another proxy; milliseconds.
+    /// Delay before the health monitor retries creating its RPC proxy (milliseconds).
     HA_HEALTH_MONITOR_CONNECT_RETRY_INTERVAL_MS: SimDuration {
         name: "ha.health-monitor.connect-retry-interval.ms",
         unit: Millis,
@@ -97,7 +100,7 @@ key_table! {
         sweep: (ms(100), ms(10_000)),
         mechanism: "hdfs/health-monitor",
     }
-    /// Pause between two health checks; milliseconds.
+    /// Interval between NameNode health checks (milliseconds).
     HA_HEALTH_MONITOR_CHECK_INTERVAL_MS: SimDuration {
         name: "ha.health-monitor.check-interval.ms",
         unit: Millis,
@@ -107,7 +110,7 @@ key_table! {
         sweep: (ms(100), ms(10_000)),
         mechanism: "hdfs/health-monitor",
     }
-    /// Pause after a failed health check; milliseconds.
+    /// Delay after a failed health check (milliseconds).
     HA_HEALTH_MONITOR_SLEEP_AFTER_DISCONNECT_MS: SimDuration {
         name: "ha.health-monitor.sleep-after-disconnect.ms",
         unit: Millis,
@@ -116,7 +119,7 @@ key_table! {
         sweep: (ms(100), ms(10_000)),
         mechanism: "hdfs/health-monitor",
     }
-    /// Repeats of a refused connection of the monitor.
+    /// Health monitor retries after a refused connection.
     HA_HEALTH_MONITOR_RPC_CONNECT_MAX_RETRIES: u64 {
         name: "ha.health-monitor.rpc.connect.max.retries",
         unit: Plain,
@@ -124,7 +127,7 @@ key_table! {
         sweep: (0, 10),
         mechanism: "hdfs/health-monitor",
     }
-    /// Limit of one health check; milliseconds.
+    /// Timeout for one health check (milliseconds).
     HA_HEALTH_MONITOR_RPC_TIMEOUT_MS: SimDuration {
         name: "ha.health-monitor.rpc-timeout.ms",
         unit: Millis,
@@ -133,7 +136,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/health-monitor",
     }
-    /// How long a controller waits for its NameNode's promotion; milliseconds.
+    /// Time that a ZKFC waits for its NameNode to become active (milliseconds).
     HA_FAILOVER_CONTROLLER_NEW_ACTIVE_RPC_TIMEOUT_MS: SimDuration {
         name: "ha.failover-controller.new-active.rpc-timeout.ms",
         unit: Millis,
@@ -142,7 +145,7 @@ key_table! {
         sweep: (ms(5_000), ms(600_000)),
         mechanism: "hdfs/zkfc",
     }
-    /// Limit of asking the old active to step down; milliseconds.
+    /// Timeout for asking the old active NameNode to become standby (milliseconds).
     HA_FAILOVER_CONTROLLER_GRACEFUL_FENCE_RPC_TIMEOUT_MS: SimDuration {
         name: "ha.failover-controller.graceful-fence.rpc-timeout.ms",
         unit: Millis,
@@ -151,8 +154,8 @@ key_table! {
         sweep: (ms(500), ms(60_000)),
         mechanism: "hdfs/fencing",
     }
-    /// Repeats of a timed-out connection to the old active; a refused one is always repeated
-    /// once.
+    /// Retries after a connect timeout during graceful fencing. A refused connection is always
+    /// retried once.
     HA_FAILOVER_CONTROLLER_GRACEFUL_FENCE_CONNECTION_RETRIES: u64 {
         name: "ha.failover-controller.graceful-fence.connection.retries",
         unit: Plain,
@@ -160,7 +163,7 @@ key_table! {
         sweep: (0, 10),
         mechanism: "hdfs/fencing",
     }
-    /// Repeats of a lost ZooKeeper operation before the controller ends itself.
+    /// Retries of a ZooKeeper operation after connection loss before the ZKFC exits.
     HA_FAILOVER_CONTROLLER_ACTIVE_STANDBY_ELECTOR_ZK_OP_RETRIES: u64 {
         name: "ha.failover-controller.active-standby-elector.zk.op.retries",
         unit: Plain,
@@ -168,7 +171,7 @@ key_table! {
         sweep: (0, 20),
         mechanism: "hdfs/elector",
     }
-    /// Limit of one call of `haadmin`; milliseconds.
+    /// Timeout for one `haadmin` RPC (milliseconds).
     HA_FAILOVER_CONTROLLER_CLI_CHECK_RPC_TIMEOUT_MS: SimDuration {
         name: "ha.failover-controller.cli-check.rpc-timeout.ms",
         unit: Millis,
@@ -177,8 +180,8 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/haadmin",
     }
-    /// What fencing commands do, one a line: `command => success|failure|hang [after SPAN]`; a
-    /// command that no line names succeeds. Of the simulator: upstream runs the command.
+    /// Simulated results of fencing commands, one per line: `command => success|failure|hang [after
+    /// DURATION]`. Unlisted commands succeed. The simulator never runs the commands.
     HADR_FENCING_SHELL_OUTCOMES: &'static str {
         name: "hadr.fencing.shell.outcomes",
         unit: Plain,
@@ -186,8 +189,8 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/fencing",
     }
-    /// Launch to end of a fencing command, locally or over ssh; milliseconds; 21 in the median of
-    /// 40 measured. Of the simulator.
+    /// Run time of a fencing command, locally or over SSH (milliseconds). The median of 40
+    /// measurements was 21 ms.
     HADR_FENCING_COMMAND_SPAN: SimDuration {
         name: "hadr.fencing.command.span.ms",
         unit: Millis,
@@ -195,8 +198,8 @@ key_table! {
         sweep: (ms(5), ms(1_000)),
         mechanism: "hdfs/fencing",
     }
-    /// From the command line to the first call of `haadmin`: the start of a JVM. 0.85 to 3.2 s were
-    /// measured on a busy machine. Of the simulator.
+    /// JVM start-up time of `haadmin`, until its first RPC (milliseconds). Measured at 0.85 to 3.2
+    /// s on a busy machine.
     HADR_HAADMIN_JVM_START: SimDuration {
         name: "hadr.haadmin.jvm-start",
         unit: Millis,
@@ -204,8 +207,8 @@ key_table! {
         sweep: (ms(0), ms(10_000)),
         mechanism: "hdfs/haadmin",
     }
-    /// The processes whose hosts stand in `ha.zookeeper.quorum`, servers or not, with commas;
-    /// empty: the servers. Of the simulator.
+    /// Comma-separated processes whose hosts are listed in `ha.zookeeper.quorum`, whether or not
+    /// they are ZooKeeper servers. If empty, the ZooKeeper servers are used.
     HADR_ZKFC_SERVERS: &'static str {
         name: "hadr.zkfc.servers",
         unit: Plain,
@@ -213,8 +216,8 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/zkfc",
     }
-    /// A controller's own work before it fences, promotes or demotes: code that runs for the first
-    /// time, new proxies. 4 to 139 ms were measured on a busy machine. Of the simulator.
+    /// ZKFC processing time before fencing, promotion or demotion, for cold code and new proxies
+    /// (milliseconds). Measured at 4 to 139 ms on a busy machine.
     HADR_ZKFC_CALLBACK_WORK: SimDuration {
         name: "hadr.zkfc.callback-work",
         unit: Millis,

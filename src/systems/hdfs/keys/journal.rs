@@ -13,7 +13,7 @@ const fn ms(ms: u64) -> SimDuration {
 }
 
 key_table! {
-    /// How long the writer waits for a quorum to open a segment; milliseconds.
+    /// Quorum timeout for starting a segment (milliseconds).
     DFS_QJOURNAL_START_SEGMENT_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.start-segment.timeout.ms",
         unit: Millis,
@@ -23,7 +23,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
     }
-    /// How long a flush waits for a quorum before the NameNode ends itself; milliseconds.
+    /// Quorum timeout for writing edits (milliseconds). The NameNode exits when it expires.
     DFS_QJOURNAL_WRITE_TXNS_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.write-txns.timeout.ms",
         unit: Millis,
@@ -33,7 +33,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
     }
-    /// How long a reader waits for a quorum to list segments or hand out edits; milliseconds.
+    /// Quorum timeout for listing segments or reading edits (milliseconds).
     DFS_QJOURNAL_SELECT_INPUT_STREAMS_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.select-input-streams.timeout.ms",
         unit: Millis,
@@ -43,7 +43,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
     }
-    /// How long a promotion waits for a quorum's state of the last segment; milliseconds.
+    /// Quorum timeout for reading the state of the last segment during recovery (milliseconds).
     DFS_QJOURNAL_PREPARE_RECOVERY_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.prepare-recovery.timeout.ms",
         unit: Millis,
@@ -53,7 +53,7 @@ key_table! {
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
-    /// How long a promotion waits for a quorum to take the recovered segment over; milliseconds.
+    /// Quorum timeout for accepting the recovered segment (milliseconds).
     DFS_QJOURNAL_ACCEPT_RECOVERY_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.accept-recovery.timeout.ms",
         unit: Millis,
@@ -63,8 +63,8 @@ key_table! {
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
-    /// How long a roll, promotion or demotion waits for a quorum to close a segment;
-    /// milliseconds.
+    /// Quorum timeout for finalizing a segment during a log roll or state transition
+    /// (milliseconds).
     DFS_QJOURNAL_FINALIZE_SEGMENT_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.finalize-segment.timeout.ms",
         unit: Millis,
@@ -74,7 +74,7 @@ key_table! {
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
-    /// How long a promotion waits for a quorum's promised epochs; milliseconds.
+    /// Quorum timeout for reading the promised epochs during a transition to active (milliseconds).
     DFS_QJOURNAL_GET_JOURNAL_STATE_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.get-journal-state.timeout.ms",
         unit: Millis,
@@ -84,7 +84,7 @@ key_table! {
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
-    /// How long a promotion waits for a quorum to promise its epoch; milliseconds.
+    /// Quorum timeout for establishing a new epoch (milliseconds).
     DFS_QJOURNAL_NEW_EPOCH_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.new-epoch.timeout.ms",
         unit: Millis,
@@ -94,7 +94,7 @@ key_table! {
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
-    /// Edits queued for one JournalNode above which it counts as too far behind; mebibytes.
+    /// Maximum size of edits queued for one JournalNode before it is considered out of sync (MiB).
     DFS_QJOURNAL_QUEUED_EDITS_LIMIT_MB: u64 {
         name: "dfs.qjournal.queued-edits.limit.mb",
         unit: Mebibytes,
@@ -102,7 +102,7 @@ key_table! {
         sweep: (1, 256),
         mechanism: "hdfs/qjm",
     }
-    /// Limit for opening a stream of edits over HTTP; milliseconds. 0 is no limit.
+    /// Timeout for opening an edit stream over HTTP (milliseconds). 0 disables the timeout.
     DFS_QJOURNAL_HTTP_OPEN_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.http.open.timeout.ms",
         unit: Millis,
@@ -112,7 +112,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/edits-http",
     }
-    /// Limit of silence on a stream of edits over HTTP; milliseconds. 0 is no limit.
+    /// Read timeout on an edit stream over HTTP (milliseconds). 0 disables the timeout.
     DFS_QJOURNAL_HTTP_READ_TIMEOUT_MS: SimDuration {
         name: "dfs.qjournal.http.read.timeout.ms",
         unit: Millis,
@@ -122,7 +122,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/edits-http",
     }
-    /// Threads of one channel that read from its JournalNode; 3.3 acts as if it were 1.
+    /// Reader threads per JournalNode. Hadoop 3.3 behaves as if this were 1.
     DFS_QJOURNAL_PARALLEL_READ_NUM_THREADS: u64 {
         name: "dfs.qjournal.parallel-read.num-threads",
         unit: Plain,
@@ -130,7 +130,7 @@ key_table! {
         sweep: (1, 10),
         mechanism: "hdfs/qjm",
     }
-    /// How long format and upgrade wait for all JournalNodes; milliseconds.
+    /// Time that format and upgrade operations wait for all JournalNodes (milliseconds).
     DFS_QJM_OPERATIONS_TIMEOUT: SimDuration {
         name: "dfs.qjm.operations.timeout",
         unit: Millis,
@@ -138,7 +138,7 @@ key_table! {
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
-    /// Most transactions that one call for in-progress edits brings.
+    /// Maximum transactions returned by one RPC for in-progress edits.
     DFS_HA_TAIL_EDITS_QJM_RPC_MAX_TXNS: u64 {
         name: "dfs.ha.tail-edits.qjm.rpc.max-txns",
         unit: Plain,
@@ -147,7 +147,7 @@ key_table! {
         sweep: (100, 50_000),
         mechanism: "hdfs/qjm",
     }
-    /// Whether a JournalNode fetches segments that it misses from its peers.
+    /// Whether a JournalNode fetches missing segments from its peers.
     DFS_JOURNALNODE_ENABLE_SYNC: bool {
         name: "dfs.journalnode.enable.sync",
         unit: Plain,
@@ -155,7 +155,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/journalnode-syncer",
     }
-    /// Pause between two looks for missing segments; milliseconds.
+    /// Interval between checks for missing segments (milliseconds).
     DFS_JOURNALNODE_SYNC_INTERVAL: SimDuration {
         name: "dfs.journalnode.sync.interval",
         unit: Millis,
@@ -165,8 +165,8 @@ key_table! {
         sweep: (ms(10_000), ms(600_000)),
         mechanism: "hdfs/journalnode-syncer",
     }
-    /// Size of a JournalNode's cache of recent edits; bytes; decides in 3.3, and in 3.4 when it
-    /// is set.
+    /// Size of a JournalNode's cache of recent edits (bytes). Hadoop 3.3 always uses it; 3.4 only
+    /// if it is set.
     DFS_JOURNALNODE_EDIT_CACHE_SIZE_BYTES: u64 {
         name: "dfs.journalnode.edit-cache-size.bytes",
         unit: Bytes,
@@ -174,7 +174,7 @@ key_table! {
         sweep: (0, 1_073_741_824),
         mechanism: "hdfs/journalnode-cache",
     }
-    /// Share of the heap that a JournalNode's cache of recent edits may fill, from 3.4 on.
+    /// Fraction of the JournalNode heap used to cache recent edits (Hadoop 3.4 and later).
     DFS_JOURNALNODE_EDIT_CACHE_SIZE_FRACTION: Millionths {
         name: "dfs.journalnode.edit-cache-size.fraction",
         unit: Plain,
@@ -182,7 +182,7 @@ key_table! {
         sweep: (Millionths(10_000), Millionths(900_000)),
         mechanism: "hdfs/journalnode-cache",
     }
-    /// Threads of a JournalNode that serve calls.
+    /// Number of JournalNode RPC handler threads.
     DFS_JOURNALNODE_HANDLER_COUNT: u64 {
         name: "dfs.journalnode.handler.count",
         unit: Plain,
@@ -191,7 +191,7 @@ key_table! {
         sweep: (1, 64),
         mechanism: "hdfs/journalnode",
     }
-    /// Limit of a transfer of a segment between JournalNodes; milliseconds. 0 is no limit.
+    /// Timeout for a segment transfer between JournalNodes (milliseconds). 0 disables the timeout.
     DFS_EDIT_LOG_TRANSFER_TIMEOUT: SimDuration {
         name: "dfs.edit.log.transfer.timeout",
         unit: Millis,

@@ -20,7 +20,7 @@ const fn s(s: u64) -> SimDuration {
 const LONG_MAX: u64 = 9_223_372_036_854_775_807;
 
 key_table! {
-    /// Whether edits are queued and synced by a thread of their own, freeing the handlers.
+    /// Whether a dedicated thread syncs edits, so that RPC handlers do not block.
     DFS_NAMENODE_EDITS_ASYNCLOGGING: bool {
         name: "dfs.namenode.edits.asynclogging",
         unit: Plain,
@@ -28,7 +28,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/edit-log",
     }
-    /// Most edits that wait for the syncing thread; fixed in 3.3.
+    /// Maximum number of edits queued for the sync thread. Not configurable in Hadoop 3.3.
     DFS_NAMENODE_EDITS_ASYNCLOGGING_PENDING_QUEUE_SIZE: u64 {
         name: "dfs.namenode.edits.asynclogging.pending.queue.size",
         unit: Plain,
@@ -37,8 +37,8 @@ key_table! {
         sweep: (16, 65_536),
         mechanism: "hdfs/edit-log",
     }
-    /// A buffer that holds so many bytes of edits is synced although more are queued. Upstream has
-    /// no key for `outputBufferCapacity`; a smaller one shows a large burst in miniature.
+    /// Edit buffer size that forces a sync even if more edits are queued (bytes). Hadoop has no key
+    /// for this (`outputBufferCapacity`). Reduce it to reproduce large bursts at a small scale.
     HADR_NAMENODE_EDIT_BUFFER: u64 {
         name: "hadr.namenode.edit-buffer",
         unit: Bytes,
@@ -47,7 +47,8 @@ key_table! {
         sweep: (256, 524_288),
         mechanism: "hdfs/edit-log",
     }
-    /// Directories for images; they number the local edits directories unless those are given.
+    /// Directories for fsimages. Also sets the number of local edits directories if none are
+    /// configured.
     DFS_NAMENODE_NAME_DIR: &'static str {
         name: "dfs.namenode.name.dir",
         deprecated: &["dfs.name.dir"],
@@ -66,7 +67,7 @@ key_table! {
         sweep: ("file:///d1", "file:///d1,file:///d2"),
         mechanism: "hdfs/edit-log",
     }
-    /// Local edits directories that must remain, else the NameNode ends itself.
+    /// Minimum number of working local edits directories. Below it, the NameNode exits.
     DFS_NAMENODE_EDITS_DIR_MINIMUM: u64 {
         name: "dfs.namenode.edits.dir.minimum",
         unit: Plain,
@@ -74,8 +75,8 @@ key_table! {
         sweep: (1, 4),
         mechanism: "hdfs/edit-log",
     }
-    /// Edits directories whose failure ends the NameNode, whatever the minimum says; a shared one
-    /// always is.
+    /// Edits directories whose failure always makes the NameNode exit. The shared edits directory
+    /// is always required.
     DFS_NAMENODE_EDITS_DIR_REQUIRED: &'static str {
         name: "dfs.namenode.edits.dir.required",
         unit: Plain,
@@ -83,8 +84,8 @@ key_table! {
         sweep: ("", "file:///d1"),
         mechanism: "hdfs/edit-log",
     }
-    /// Whether a NameNode starts as an observer: for one of them, under `[override.NAME]`; not read
-    /// in 3.3.
+    /// Whether a NameNode starts as an observer. Set it for one NameNode under `[override.NAME]`.
+    /// Ignored in Hadoop 3.3.
     DFS_NAMENODE_OBSERVER_ENABLED: bool {
         name: "dfs.namenode.observer.enabled",
         unit: Plain,
@@ -92,7 +93,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/observer",
     }
-    /// Whether answers tell the last transaction, and a read waits for that which its caller has
+    /// Whether responses carry the last txid, and reads wait for the last txid that the client has
     /// seen.
     DFS_NAMENODE_STATE_CONTEXT_ENABLED: bool {
         name: "dfs.namenode.state.context.enabled",
@@ -101,7 +102,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/observer",
     }
-    /// How long since the last roll before the standby asks the active to roll; seconds.
+    /// Time since the last log roll after which the standby requests another (seconds).
     DFS_HA_LOG_ROLL_PERIOD: SimDuration {
         name: "dfs.ha.log-roll.period",
         unit: Secs,
@@ -109,7 +110,7 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "hdfs/edit-log-tailer",
     }
-    /// Limit of one call of the standby that asks for a roll; milliseconds.
+    /// RPC timeout for the standby's log roll request (milliseconds).
     DFS_HA_LOG_ROLL_RPC_TIMEOUT: SimDuration {
         name: "dfs.ha.log-roll.rpc.timeout",
         unit: Millis,
@@ -118,7 +119,7 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/edit-log-tailer",
     }
-    /// Pause between two rounds of the standby's tailer; seconds.
+    /// Interval at which the standby tails the edit log (seconds).
     DFS_HA_TAIL_EDITS_PERIOD: SimDuration {
         name: "dfs.ha.tail-edits.period",
         unit: Secs,
@@ -126,8 +127,8 @@ key_table! {
         sweep: (s(1), s(600)),
         mechanism: "hdfs/edit-log-tailer",
     }
-    /// Longest pause of a tailer that doubles its pause while it finds nothing; seconds; 0 is
-    /// off.
+    /// Maximum tailing interval, which doubles while there are no new edits (seconds). 0 disables
+    /// backoff.
     DFS_HA_TAIL_EDITS_PERIOD_BACKOFF_MAX: SimDuration {
         name: "dfs.ha.tail-edits.period.backoff-max",
         unit: Secs,
@@ -135,7 +136,7 @@ key_table! {
         sweep: (s(0), s(60)),
         mechanism: "hdfs/edit-log-tailer",
     }
-    /// Whether the standby reads the open segment too.
+    /// Whether the standby also tails the in-progress segment.
     DFS_HA_TAIL_EDITS_IN_PROGRESS: bool {
         name: "dfs.ha.tail-edits.in-progress",
         unit: Plain,
@@ -143,7 +144,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/edit-log-tailer",
     }
-    /// Rounds through the other NameNodes when asking for a roll.
+    /// Passes over the other NameNodes when requesting a log roll.
     DFS_HA_TAIL_EDITS_NAMENODE_RETRIES: u64 {
         name: "dfs.ha.tail-edits.namenode-retries",
         unit: Plain,
@@ -152,7 +153,7 @@ key_table! {
         sweep: (1, 10),
         mechanism: "hdfs/edit-log-tailer",
     }
-    /// How long the standby waits for a roll before it interrupts it; seconds.
+    /// Time after which the standby cancels a log roll request (seconds).
     DFS_HA_TAIL_EDITS_ROLLEDITS_TIMEOUT: SimDuration {
         name: "dfs.ha.tail-edits.rolledits.timeout",
         unit: Secs,
@@ -160,7 +161,7 @@ key_table! {
         sweep: (s(1), s(300)),
         mechanism: "hdfs/edit-log-tailer",
     }
-    /// Most transactions that the standby applies under one hold of the namesystem lock.
+    /// Maximum transactions that the standby applies before releasing the namesystem lock.
     DFS_HA_TAIL_EDITS_MAX_TXNS_PER_LOCK: u64 {
         name: "dfs.ha.tail-edits.max-txns-per-lock",
         unit: Plain,
@@ -169,7 +170,7 @@ key_table! {
         sweep: (100, LONG_MAX),
         mechanism: "hdfs/edit-log-tailer",
     }
-    /// Share of the checkpoint's transactions after which the active rolls by itself.
+    /// Multiple of `dfs.namenode.checkpoint.txns` at which the active NameNode rolls its own log.
     DFS_NAMENODE_EDIT_LOG_AUTOROLL_MULTIPLIER_THRESHOLD: Millionths {
         name: "dfs.namenode.edit.log.autoroll.multiplier.threshold",
         unit: Plain,
@@ -177,7 +178,7 @@ key_table! {
         sweep: (Millionths(100_000), Millionths(2_000_000)),
         mechanism: "hdfs/edit-log-roller",
     }
-    /// Pause between two looks whether the active should roll; milliseconds.
+    /// Interval at which the active NameNode checks whether to roll its log (milliseconds).
     DFS_NAMENODE_EDIT_LOG_AUTOROLL_CHECK_INTERVAL_MS: SimDuration {
         name: "dfs.namenode.edit.log.autoroll.check.interval.ms",
         unit: Millis,
@@ -195,7 +196,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/checkpointer",
     }
-    /// Longest time between two checkpoints; seconds.
+    /// Maximum time between checkpoints (seconds).
     DFS_NAMENODE_CHECKPOINT_PERIOD: SimDuration {
         name: "dfs.namenode.checkpoint.period",
         deprecated: &["fs.checkpoint.period"],
@@ -205,7 +206,7 @@ key_table! {
         sweep: (s(60), s(86_400)),
         mechanism: "hdfs/checkpointer",
     }
-    /// Transactions after which a checkpoint is due.
+    /// Number of transactions that triggers a checkpoint.
     DFS_NAMENODE_CHECKPOINT_TXNS: u64 {
         name: "dfs.namenode.checkpoint.txns",
         unit: Plain,
@@ -213,7 +214,7 @@ key_table! {
         sweep: (10_000, 10_000_000),
         mechanism: "hdfs/checkpointer",
     }
-    /// Pause between two looks whether a checkpoint is due; seconds.
+    /// Interval between checks for a due checkpoint (seconds).
     DFS_NAMENODE_CHECKPOINT_CHECK_PERIOD: SimDuration {
         name: "dfs.namenode.checkpoint.check.period",
         unit: Secs,
@@ -222,7 +223,8 @@ key_table! {
         sweep: (s(5), s(600)),
         mechanism: "hdfs/checkpointer",
     }
-    /// Periods without a good upload after which a standby uploads though it is not the primary.
+    /// Checkpoint periods without a successful upload after which a standby uploads its fsimage
+    /// even if it is not the primary checkpointer.
     DFS_NAMENODE_CHECKPOINT_CHECK_QUIET_MULTIPLIER: Millionths {
         name: "dfs.namenode.checkpoint.check.quiet-multiplier",
         unit: Plain,
@@ -230,7 +232,7 @@ key_table! {
         sweep: (Millionths(1_000_000), Millionths(3_000_000)),
         mechanism: "hdfs/checkpointer",
     }
-    /// Failed merges after which the Secondary NameNode ends itself.
+    /// Number of failed merges after which the Secondary NameNode exits.
     DFS_NAMENODE_CHECKPOINT_MAX_RETRIES: u64 {
         name: "dfs.namenode.checkpoint.max-retries",
         unit: Plain,
@@ -238,7 +240,7 @@ key_table! {
         sweep: (1, 10),
         mechanism: "hdfs/secondary-namenode",
     }
-    /// Images that are kept.
+    /// Number of fsimages to retain.
     DFS_NAMENODE_NUM_CHECKPOINTS_RETAINED: u64 {
         name: "dfs.namenode.num.checkpoints.retained",
         unit: Plain,
@@ -247,7 +249,7 @@ key_table! {
         sweep: (1, 10),
         mechanism: "hdfs/fsimage",
     }
-    /// Transactions kept beyond those that the oldest kept image needs.
+    /// Extra transactions to retain beyond those needed by the oldest retained fsimage.
     DFS_NAMENODE_NUM_EXTRA_EDITS_RETAINED: u64 {
         name: "dfs.namenode.num.extra.edits.retained",
         unit: Plain,
@@ -255,7 +257,7 @@ key_table! {
         sweep: (0, 10_000_000),
         mechanism: "hdfs/fsimage",
     }
-    /// Most segments kept beyond those that the oldest kept image needs.
+    /// Maximum extra segments to retain beyond those needed by the oldest retained fsimage.
     DFS_NAMENODE_MAX_EXTRA_EDITS_SEGMENTS_RETAINED: u64 {
         name: "dfs.namenode.max.extra.edits.segments.retained",
         unit: Plain,
@@ -263,7 +265,7 @@ key_table! {
         sweep: (1, 100_000),
         mechanism: "hdfs/fsimage",
     }
-    /// Limit of silence while an image is copied; milliseconds. 0 is no limit.
+    /// Socket timeout for an fsimage transfer (milliseconds). 0 disables the timeout.
     DFS_IMAGE_TRANSFER_TIMEOUT: SimDuration {
         name: "dfs.image.transfer.timeout",
         unit: Millis,
@@ -273,7 +275,7 @@ key_table! {
         sweep: (ms(1_000), ms(600_000)),
         mechanism: "hdfs/image-transfer",
     }
-    /// Rate of the copy of an image; bytes a second; 0 is no limit.
+    /// Bandwidth limit for fsimage transfers (bytes per second). 0 means unlimited.
     DFS_IMAGE_TRANSFER_BANDWIDTH_PER_SEC: u64 {
         name: "dfs.image.transfer.bandwidthPerSec",
         unit: Bytes,
@@ -281,7 +283,7 @@ key_table! {
         sweep: (1_048_576, 1_073_741_824),
         mechanism: "hdfs/image-transfer",
     }
-    /// The same for an image that `-bootstrapStandby` asks for.
+    /// Bandwidth limit for `-bootstrapStandby` transfers (bytes per second). 0 means unlimited.
     DFS_IMAGE_TRANSFER_BOOTSTRAP_STANDBY_RATE: u64 {
         name: "dfs.image.transfer-bootstrap-standby.bandwidthPerSec",
         unit: Bytes,
@@ -289,7 +291,7 @@ key_table! {
         sweep: (1_048_576, 52_428_800),
         mechanism: "hdfs/image-transfer",
     }
-    /// Share of blocks that must be reported before safe mode may end.
+    /// Fraction of blocks that must be reported before the NameNode leaves safe mode.
     DFS_NAMENODE_SAFEMODE_THRESHOLD_PCT: Millionths {
         name: "dfs.namenode.safemode.threshold-pct",
         deprecated: &["dfs.safemode.threshold.pct"],
@@ -298,7 +300,7 @@ key_table! {
         sweep: (Millionths(0), Millionths(1_000_000)),
         mechanism: "hdfs/safe-mode",
     }
-    /// DataNodes that must be alive before safe mode may end.
+    /// Minimum number of live DataNodes needed to leave safe mode.
     DFS_NAMENODE_SAFEMODE_MIN_DATANODES: u64 {
         name: "dfs.namenode.safemode.min.datanodes",
         unit: Plain,
@@ -306,7 +308,7 @@ key_table! {
         sweep: (0, 5_000),
         mechanism: "hdfs/safe-mode",
     }
-    /// How long safe mode goes on once its threshold is met; milliseconds.
+    /// Time that the NameNode stays in safe mode after reaching the threshold (milliseconds).
     DFS_NAMENODE_SAFEMODE_EXTENSION: SimDuration {
         name: "dfs.namenode.safemode.extension",
         deprecated: &["dfs.safemode.extension"],
@@ -315,7 +317,7 @@ key_table! {
         sweep: (ms(0), ms(120_000)),
         mechanism: "hdfs/safe-mode",
     }
-    /// Replicas that make a block safe.
+    /// Minimum number of replicas for a block to count as safe.
     DFS_NAMENODE_REPLICATION_MIN: u64 {
         name: "dfs.namenode.replication.min",
         deprecated: &["dfs.replication.min"],
@@ -333,7 +335,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/promotion",
     }
-    /// Threads that recompute quotas at promotion.
+    /// Number of threads that recompute quotas during a transition to active.
     DFS_NAMENODE_QUOTA_INIT_THREADS: u64 {
         name: "dfs.namenode.quota.init-threads",
         unit: Plain,
@@ -341,7 +343,7 @@ key_table! {
         sweep: (1, 64),
         mechanism: "hdfs/promotion",
     }
-    /// Blocks looked at under one hold of the lock by the scan after a promotion.
+    /// Blocks processed per lock acquisition by the replication scan after a transition to active.
     DFS_BLOCK_MISREPLICATION_PROCESSING_LIMIT: u64 {
         name: "dfs.block.misreplication.processing.limit",
         unit: Plain,
@@ -349,7 +351,7 @@ key_table! {
         sweep: (100, 1_000_000),
         mechanism: "hdfs/promotion",
     }
-    /// Threads of a NameNode that serve clients.
+    /// Number of NameNode RPC handler threads for clients.
     DFS_NAMENODE_HANDLER_COUNT: u64 {
         name: "dfs.namenode.handler.count",
         unit: Plain,
@@ -358,8 +360,7 @@ key_table! {
         sweep: (1, 512),
         mechanism: "hdfs/namenode-rpc",
     }
-    /// The address apart from the clients' for controllers and other daemons; empty: there is none,
-    /// and they share the clients' handlers.
+    /// Separate RPC address for ZKFCs and other daemons. If empty, they share the client handlers.
     DFS_NAMENODE_SERVICERPC_ADDRESS: &'static str {
         name: "dfs.namenode.servicerpc-address",
         suffix: NameNode,
@@ -368,7 +369,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/namenode-rpc",
     }
-    /// The address at which health checks have a handler of their own; empty: there is none.
+    /// RPC address with a dedicated handler for health checks. Empty disables it.
     DFS_NAMENODE_LIFELINE_RPC_ADDRESS: &'static str {
         name: "dfs.namenode.lifeline.rpc-address",
         suffix: NameNode,
@@ -377,7 +378,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/namenode-rpc",
     }
-    /// Where the HTTP port is opened; empty: at the NameNode's HTTP address.
+    /// Address to which the HTTP server binds. If empty, the NameNode's HTTP address is used.
     DFS_NAMENODE_HTTP_BIND_HOST: &'static str {
         name: "dfs.namenode.http-bind-host",
         suffix: NameNode,
@@ -386,8 +387,7 @@ key_table! {
         sweep: ("", ""),
         mechanism: "hdfs/image-transfer",
     }
-    /// Whether a NameNode's HTTP address names a host other than its own, on which nobody listens.
-    /// Of the simulator.
+    /// Simulates a NameNode HTTP address that points to another host, where no server listens.
     HADR_NAMENODE_HTTP_ELSEWHERE: bool {
         name: "hadr.namenode.http-elsewhere",
         unit: Plain,
@@ -395,7 +395,7 @@ key_table! {
         sweep: (false, true),
         mechanism: "hdfs/image-transfer",
     }
-    /// Threads that serve controllers and DataNodes where a service address is set.
+    /// Number of handler threads for ZKFCs and DataNodes, if a service RPC address is set.
     DFS_NAMENODE_SERVICE_HANDLER_COUNT: u64 {
         name: "dfs.namenode.service.handler.count",
         unit: Plain,
@@ -404,7 +404,7 @@ key_table! {
         sweep: (1, 512),
         mechanism: "hdfs/namenode-rpc",
     }
-    /// Pause between two looks at the space on the NameNode's volumes; milliseconds.
+    /// Interval between free space checks on the NameNode's volumes (milliseconds).
     DFS_NAMENODE_RESOURCE_CHECK_INTERVAL: SimDuration {
         name: "dfs.namenode.resource.check.interval",
         unit: Millis,
@@ -414,7 +414,7 @@ key_table! {
         sweep: (ms(500), ms(60_000)),
         mechanism: "hdfs/resource-monitor",
     }
-    /// Free space below which a volume of the NameNode counts as full; bytes.
+    /// Free space below which a NameNode volume counts as full (bytes).
     DFS_NAMENODE_RESOURCE_DU_RESERVED: u64 {
         name: "dfs.namenode.resource.du.reserved",
         unit: Bytes,
@@ -422,7 +422,8 @@ key_table! {
         sweep: (0, 10_737_418_240),
         mechanism: "hdfs/resource-monitor",
     }
-    /// How stale an access time must be for a read to write an edit; milliseconds; 0 is never.
+    /// Minimum age of an access time before a read updates it with an edit (milliseconds). 0
+    /// disables updates.
     DFS_NAMENODE_ACCESSTIME_PRECISION: SimDuration {
         name: "dfs.namenode.accesstime.precision",
         deprecated: &["dfs.access.time.precision"],
@@ -432,7 +433,7 @@ key_table! {
         sweep: (ms(1_000), ms(86_400_000)),
         mechanism: "hdfs/edit-log",
     }
-    /// How long an answer is kept for repeated calls; milliseconds.
+    /// Time for which the retry cache keeps a response (milliseconds).
     DFS_NAMENODE_RETRYCACHE_EXPIRYTIME_MILLIS: SimDuration {
         name: "dfs.namenode.retrycache.expirytime.millis",
         unit: Millis,
@@ -442,7 +443,7 @@ key_table! {
         sweep: (ms(10_000), ms(3_600_000)),
         mechanism: "hdfs/retry-cache",
     }
-    /// Share of the heap that kept answers may fill, as upstream writes it.
+    /// Percentage of the heap available to the retry cache.
     DFS_NAMENODE_RETRYCACHE_HEAP_PERCENT: Millionths {
         name: "dfs.namenode.retrycache.heap.percent",
         unit: Plain,
@@ -450,8 +451,8 @@ key_table! {
         sweep: (Millionths(1_000), Millionths(100_000)),
         mechanism: "hdfs/retry-cache",
     }
-    /// How long a file that `hdfs dfs -rm` has removed stays in the trash; minutes; 0: it is
-    /// deleted at once.
+    /// Time that a file removed by `hdfs dfs -rm` stays in the trash (minutes). 0 disables the
+    /// trash.
     FS_TRASH_INTERVAL: u64 {
         name: "fs.trash.interval",
         unit: Plain,
@@ -459,7 +460,7 @@ key_table! {
         sweep: (0, 10_080),
         mechanism: "hdfs/trash",
     }
-    /// Between two rounds of whoever empties the trash; minutes; 0: as long as a file stays.
+    /// Interval between trash checkpoints (minutes). 0 uses `fs.trash.interval`.
     FS_TRASH_CHECKPOINT_INTERVAL: u64 {
         name: "fs.trash.checkpoint.interval",
         unit: Plain,

@@ -22,7 +22,7 @@ const fn ms(ms: u64) -> SimDuration {
 }
 
 key_table! {
-    /// From the start of the JVM to its first own line; assumption.
+    /// JVM start-up time before NameNode code runs (milliseconds). The default is an assumption.
     HADR_NAMENODE_JVM_START: SimDuration {
         name: "hadr.namenode.jvm-start",
         unit: Millis,
@@ -30,7 +30,8 @@ key_table! {
         sweep: (ms(0), ms(20_000)),
         mechanism: "hdfs/namenode-start",
     }
-    /// From `terminate` to the end of the process, in which it answers nothing: measured twice.
+    /// Time from `terminate` until the process exits, during which it does not respond
+    /// (milliseconds). Based on two measurements.
     HADR_NAMENODE_JVM_EXIT: SimDuration {
         name: "hadr.namenode.jvm-exit",
         unit: Millis,
@@ -38,8 +39,8 @@ key_table! {
         sweep: (ms(0), ms(5_000)),
         mechanism: "hdfs/namenode-exit",
     }
-    /// From SIGKILL to closed sockets: the kernel frees the heap first. 40 ms for 384 MiB as
-    /// measured; a heap of 100 GiB takes seconds.
+    /// Time from SIGKILL until sockets close, while the kernel frees the heap (milliseconds).
+    /// Measured at 40 ms for 384 MiB; a 100 GiB heap takes seconds.
     HADR_NAMENODE_KILL_TEARDOWN: SimDuration {
         name: "hadr.namenode.kill-teardown",
         unit: Millis,
@@ -47,7 +48,8 @@ key_table! {
         sweep: (ms(0), ms(20_000)),
         mechanism: "hdfs/namenode-exit",
     }
-    /// A handler's work on a call, outside of locks; assumption.
+    /// Handler processing time per call, outside locks (milliseconds). The default is an
+    /// assumption.
     HADR_NAMENODE_CALL_WORK: SimDuration {
         name: "hadr.namenode.call-work",
         unit: Millis,
@@ -55,7 +57,8 @@ key_table! {
         sweep: (us(1), ms(10)),
         mechanism: "hdfs/namenode-rpc",
     }
-    /// A read's hold of the namesystem lock; assumption.
+    /// Time for which a read holds the namesystem lock (milliseconds). The default is an
+    /// assumption.
     HADR_NAMENODE_READ_WORK: SimDuration {
         name: "hadr.namenode.read-work",
         unit: Millis,
@@ -63,7 +66,8 @@ key_table! {
         sweep: (us(1), ms(10)),
         mechanism: "hdfs/namesystem-lock",
     }
-    /// A write's hold of the namesystem lock; assumption.
+    /// Time for which a write holds the namesystem lock (milliseconds). The default is an
+    /// assumption.
     HADR_NAMENODE_WRITE_WORK: SimDuration {
         name: "hadr.namenode.write-work",
         unit: Millis,
@@ -71,7 +75,8 @@ key_table! {
         sweep: (us(1), ms(10)),
         mechanism: "hdfs/namesystem-lock",
     }
-    /// Replay of one edit under the namesystem lock: 13.0 gives 20 to 130 us on a loaded machine.
+    /// Time to replay one edit under the namesystem lock (milliseconds). Measured at 20 to 130 us
+    /// on a busy machine.
     HADR_NAMENODE_REPLAY_WORK: SimDuration {
         name: "hadr.namenode.replay-work",
         unit: Millis,
@@ -79,7 +84,8 @@ key_table! {
         sweep: (us(1), ms(1)),
         mechanism: "hdfs/edit-log-loader",
     }
-    /// Load of one inode of an image, apart from reading its bytes; assumption.
+    /// Time to load one inode from an fsimage, excluding disk reads (milliseconds). The default is
+    /// an assumption.
     HADR_NAMENODE_IMAGE_LOAD_WORK: SimDuration {
         name: "hadr.namenode.image-load-work",
         unit: Millis,
@@ -87,7 +93,7 @@ key_table! {
         sweep: (us(1), us(50)),
         mechanism: "hdfs/namenode-start",
     }
-    /// Bytes that an inode with its blocks takes in an image; assumption.
+    /// Size of one inode and its blocks in an fsimage (bytes). The default is an assumption.
     HADR_NAMENODE_IMAGE_INODE_BYTES: u64 {
         name: "hadr.namenode.image-inode-bytes",
         unit: Plain,
@@ -95,7 +101,7 @@ key_table! {
         sweep: (50, 500),
         mechanism: "hdfs/fsimage",
     }
-    /// Rate at which an image is written, bytes a second; assumption.
+    /// Rate at which an fsimage is written (bytes per second). The default is an assumption.
     HADR_NAMENODE_IMAGE_WRITE_RATE: u64 {
         name: "hadr.namenode.image-write-rate",
         unit: Bytes,
@@ -103,7 +109,8 @@ key_table! {
         sweep: (1_048_576, 1_073_741_824),
         mechanism: "hdfs/checkpointer",
     }
-    /// One inode's share of the quota walk, before it is divided among the threads; assumption.
+    /// Quota computation time per inode, before division among threads (milliseconds). The default
+    /// is an assumption.
     HADR_NAMENODE_QUOTA_WORK: SimDuration {
         name: "hadr.namenode.quota-work",
         unit: Millis,
@@ -111,7 +118,8 @@ key_table! {
         sweep: (ns(10), us(10)),
         mechanism: "hdfs/promotion",
     }
-    /// What the quota walk takes of an empty tree: 9 ms is the fastest of 13.0.
+    /// Quota computation time for an empty namespace (milliseconds). The fastest measurement was 9
+    /// ms.
     HADR_NAMENODE_QUOTA_FIXED: SimDuration {
         name: "hadr.namenode.quota-fixed",
         unit: Millis,
@@ -119,7 +127,7 @@ key_table! {
         sweep: (ms(0), ms(1_000)),
         mechanism: "hdfs/promotion",
     }
-    /// Stopping the standby's threads: 0 to 24 ms in 13.0.
+    /// Time to stop the standby's threads (milliseconds). Measured at 0 to 24 ms.
     HADR_NAMENODE_STOP_STANDBY: SimDuration {
         name: "hadr.namenode.stop-standby",
         unit: Millis,
@@ -127,7 +135,8 @@ key_table! {
         sweep: (ms(0), ms(1_000)),
         mechanism: "hdfs/promotion",
     }
-    /// Building the journals and their channels: 20 ms is the fastest of 13.0.
+    /// Time to initialize the journals and their channels (milliseconds). The fastest measurement
+    /// was 20 ms.
     HADR_NAMENODE_INIT_JOURNALS: SimDuration {
         name: "hadr.namenode.init-journals",
         unit: Millis,
@@ -135,7 +144,7 @@ key_table! {
         sweep: (ms(0), ms(1_000)),
         mechanism: "hdfs/promotion",
     }
-    /// Marking storages stale and clearing queues: 0 to 8 ms in 13.0.
+    /// Time to mark storages stale and clear queues (milliseconds). Measured at 0 to 8 ms.
     HADR_NAMENODE_CLEAR_QUEUES: SimDuration {
         name: "hadr.namenode.clear-queues",
         unit: Millis,

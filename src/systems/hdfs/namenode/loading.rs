@@ -252,7 +252,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let before = self.last_applied;
         match self.replay(&edits, room, ctx) {
             Ok(applied) if breaks_off && applied < room => {
-                self.fail_stream(before, LoadEnd::Broken("a segment broke off"), ctx);
+                self.fail_stream(
+                    before,
+                    LoadEnd::Broken("an edit log segment ended prematurely"),
+                    ctx,
+                );
             }
             Ok(applied) => {
                 if let Some(load) = &mut self.loader.load {

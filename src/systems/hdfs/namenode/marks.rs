@@ -14,7 +14,7 @@ const fn step(name: &'static str, meaning: &'static str) -> MarkSpec {
 pub const STARTED: MarkSpec = MarkSpec {
     name: "nn/started",
     ends_phase: Some("repair"),
-    meaning: "the process of a NameNode is started",
+    meaning: "a NameNode process starts",
 };
 /// A transition to active begins.
 pub const TRANSITION_STARTED: MarkSpec =
@@ -26,37 +26,38 @@ pub const CAUGHT_UP: MarkSpec =
 pub const ACTIVE: MarkSpec = MarkSpec {
     name: "nn/active",
     ends_phase: Some("promotion"),
-    meaning: "the active services of a NameNode are up",
+    meaning: "a NameNode has started its active services",
 };
 /// A transition to standby begins.
 pub const DEMOTION_STARTED: MarkSpec =
     step("nn/demotion-started", "a NameNode begins its transition to standby");
 /// The standby services are up.
-pub const STANDBY: MarkSpec = step("nn/standby", "the standby services of a NameNode are up");
+pub const STANDBY: MarkSpec = step("nn/standby", "a NameNode has started its standby services");
 /// A batch goes to the journals.
-pub const FLUSHING: MarkSpec = step("nn/flushing", "a batch of edits goes to the journals");
+pub const FLUSHING: MarkSpec =
+    step("nn/flushing", "a NameNode sends a batch of edits to its journals");
 /// A batch is in every journal that counts.
 pub const FLUSHED: MarkSpec = step(
     "nn/flushed",
-    "a batch of edits is in every journal that counts; its callers are answered",
+    "a batch of edits is durable in all required journals; the NameNode replies to the clients",
 );
 /// A standby asks the active to roll.
 pub const ROLL_TRIGGERED: MarkSpec =
     step("nn/roll-triggered", "a standby asks the active to roll its edit log");
 /// The edit log is rolled.
-pub const ROLLED: MarkSpec = step("nn/rolled", "the active has ended a segment and begun the next");
+pub const ROLLED: MarkSpec = step("nn/rolled", "the active NameNode has rolled its edit log");
 /// A standby begins to save its namespace.
 pub const CHECKPOINT_STARTED: MarkSpec =
-    step("nn/checkpoint-started", "a standby begins to save its namespace");
+    step("nn/checkpoint-started", "a standby NameNode starts a checkpoint");
 /// An image is on the disk.
 pub const CHECKPOINT_SAVED: MarkSpec =
-    step("nn/checkpoint-saved", "a standby has an image of its namespace on its disk");
+    step("nn/checkpoint-saved", "a standby NameNode has saved an fsimage to disk");
 
 /// Enough blocks were reported, for long enough.
 pub const SAFE_MODE_LEFT: MarkSpec = MarkSpec {
     name: "nn/safe-mode-left",
     ends_phase: Some("safe mode"),
-    meaning: "a NameNode that had to wait for its DataNodes leaves safe mode",
+    meaning: "a NameNode leaves safe mode after waiting for block reports",
 };
 
 /// All marks of a NameNode.
@@ -79,67 +80,64 @@ pub const MARKS: [MarkSpec; 13] = [
 /// A transition to active begins.
 pub const TRANSITION_NOTE: NoteSpec = NoteSpec {
     name: "nn/transition-to-active",
-    phrase: "begins its transition to active; its namespace is that of edit {0}",
+    phrase: "started transition to active at txid {0}",
     headline: true,
 };
 /// The catch-up is over.
-pub const CAUGHT_UP_NOTE: NoteSpec = NoteSpec {
-    name: "nn/caught-up",
-    phrase: "has applied the {0} edits that it lacked",
-    headline: true,
-};
+pub const CAUGHT_UP_NOTE: NoteSpec =
+    NoteSpec { name: "nn/caught-up", phrase: "caught up on {0} edits", headline: true };
 /// A transition to standby begins.
 pub const DEMOTION_NOTE: NoteSpec = NoteSpec {
     name: "nn/transition-to-standby",
-    phrase: "begins its transition to standby at edit {0}",
+    phrase: "started transition to standby at txid {0}",
     headline: true,
 };
 /// An image is on the disk.
-pub const IMAGE_NOTE: NoteSpec = NoteSpec {
-    name: "nn/image-saved",
-    phrase: "has an image of its namespace as of edit {0}",
-    headline: false,
-};
+pub const IMAGE_NOTE: NoteSpec =
+    NoteSpec { name: "nn/image-saved", phrase: "saved an fsimage at txid {0}", headline: false };
 /// The process ends itself; its sockets close when the JVM has ended.
-pub const TERMINATING_NOTE: NoteSpec =
-    NoteSpec { name: "nn/terminating", phrase: "ends itself", headline: true };
+pub const TERMINATING_NOTE: NoteSpec = NoteSpec {
+    name: "nn/terminating",
+    phrase: "started shutting down after a fatal error",
+    headline: true,
+};
 
 /// Safe mode is over.
 pub const SAFE_MODE_LEFT_NOTE: NoteSpec = NoteSpec {
     name: "nn/safe-mode-left",
-    phrase: "leaves safe mode: enough of its {0} blocks have been reported",
+    phrase: "left safe mode (block report threshold reached; {0} blocks in total)",
     headline: true,
 };
 /// A DataNode was silent for too long.
 pub const DATANODE_DEAD: NoteSpec = NoteSpec {
     name: "nn/datanode-dead",
-    phrase: "gives {0p} up: {1} blocks have lost a copy, {2} have none left",
+    phrase: "marked {0p} dead: {1} blocks lost a replica, {2} have no replica left",
     headline: true,
 };
 /// Copies have to be made.
 pub const COPIES_LACKING: NoteSpec = NoteSpec {
     name: "nn/copies-lacking",
-    phrase: "begins to make copies: {0} blocks lack some, {1} have none left",
+    phrase: "started re-replication: {0} blocks under-replicated, {1} missing",
     headline: false,
 };
 /// All are there.
 pub const COPIES_THERE: NoteSpec = NoteSpec {
     name: "nn/copies-there",
-    phrase: "has all copies of its blocks again, but for {1} that have none left",
+    phrase: "finished re-replication; {1} blocks missing",
     headline: true,
 };
 
 /// A writer was silent for too long.
 pub const LEASE_EXPIRED: NoteSpec = NoteSpec {
     name: "nn/lease-expired",
-    phrase: "closes file {0}, whose writer has not been heard for too long",
+    phrase: "closed file {0} because its writer's lease expired",
     headline: true,
 };
 
 /// `-initializeSharedEdits` has ended well.
 pub const SHARED_EDITS_NOTE: NoteSpec = NoteSpec {
     name: "nn/shared-edits-initialized",
-    phrase: "has filled the formatted journals: the log ends at {0}",
+    phrase: "initialized the shared edits up to txid {0}",
     headline: true,
 };
 

@@ -29,7 +29,7 @@ use crate::systems::hdfs::api::namenode_protocol::NamenodeResponse;
 
 /// `openForWrite`: an open segment counts, be it empty, for its name begins where this log would.
 pub(super) const STREAM_LEFT: StepOutcome =
-    StepOutcome::Failed("a stream is available for read beyond the last edit");
+    StepOutcome::Failed("the shared log has edits beyond the last applied txid");
 
 /// Counts the procedures of one life.
 pub(super) type ProcedureId = u64;

@@ -96,7 +96,9 @@ impl SharedJournal for QuorumJournal {
             QuorumEvent::Written(outcome) => JournalEvent::Ended(written(outcome)),
             QuorumEvent::Selected(found) => {
                 let found = found.map(|found| found.into_iter().map(stream).collect());
-                JournalEvent::Selected(found.map_err(|_| "no quorum of journals to read from"))
+                JournalEvent::Selected(
+                    found.map_err(|_| "could not read from a quorum of JournalNodes"),
+                )
             }
             QuorumEvent::BrokeOff(edits) => JournalEvent::BrokeOff(edits),
             QuorumEvent::Fetched(edits) => {

@@ -24,8 +24,9 @@ use crate::systems::{CommandSpec, Population};
 /// The command.
 pub const INITIALIZE_SHARED_EDITS: CommandSpec = CommandSpec {
     name: "namenode-initialize-shared-edits",
-    meaning: "[NAMENODE]: ends it, formats all its JournalNodes, fills them with its own edits, \
-              starts it; without a name, the one of the first nameservice with the newest edits",
+    meaning: "[NAMENODE]: stops the NameNode, formats its JournalNodes, copies its local edits to \
+              them and restarts it; defaults to the NameNode with the newest edits in the first \
+              nameservice",
     aimed: false,
     tried: ("", &[]),
     give,

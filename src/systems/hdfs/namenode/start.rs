@@ -62,7 +62,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             match self.options.http_port {
                 HttpPort::Found => ctx.listen::<NnHttp>(Port(HTTP_PORT)),
                 HttpPort::Missed => {}
-                HttpPort::Unbound => return self.terminate("BindException: the HTTP address", ctx),
+                HttpPort::Unbound => {
+                    return self.terminate("BindException: cannot bind to the HTTP address", ctx);
+                }
             }
         }
         match storage::newest(ctx) {

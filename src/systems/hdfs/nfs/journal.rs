@@ -53,7 +53,7 @@ pub struct NfsJournal {
 pub const RECOVERED: MarkSpec = MarkSpec {
     name: "nfs/recovered",
     ends_phase: Some("journal recovery"),
-    meaning: "a new writer has closed the open segments of the shared edits directory",
+    meaning: "a new writer has finalized the in-progress segments in the shared edits directory",
 };
 
 const FAILED: JournalEvent = JournalEvent::Ended(Err("the shared edits directory failed"));

@@ -13,20 +13,22 @@ const fn step(name: &'static str, meaning: &'static str) -> MarkSpec {
 }
 
 const STATE_ASKED: MarkSpec =
-    step("qjm/journal-state:sent", "a new writer asks the journals for their promises");
+    step("qjm/journal-state:sent", "a new writer requests the JournalNodes' promised epochs");
 const NEW_EPOCH_SENT: MarkSpec =
-    step("qjm/new-epoch:sent", "a new writer proposes its epoch to the journals");
+    step("qjm/new-epoch:sent", "a new writer proposes its epoch to the JournalNodes");
 const EPOCH_ESTABLISHED: MarkSpec =
-    step("qjm/new-epoch:established", "a quorum of journals promised a new writer's epoch");
+    step("qjm/new-epoch:established", "a quorum of JournalNodes has promised a new writer's epoch");
 const PREPARE_SENT: MarkSpec =
-    step("qjm/prepare-recovery:sent", "a new writer asks for the state of the last segment");
-const ACCEPT_SENT: MarkSpec =
-    step("qjm/accept-recovery:sent", "a new writer tells the journals what the last segment is");
+    step("qjm/prepare-recovery:sent", "a new writer requests the state of the last segment");
+const ACCEPT_SENT: MarkSpec = step(
+    "qjm/accept-recovery:sent",
+    "a new writer sends its recovery decision for the last segment",
+);
 const RECOVERY_FINALIZE_SENT: MarkSpec =
-    step("qjm/recovery-finalize:sent", "a new writer closes the recovered segment");
-const START_SENT: MarkSpec = step("qjm/start-segment:sent", "the writer opens a segment");
-const EDITS_SENT: MarkSpec = step("qjm/edits:sent", "the writer sends a batch");
-const FINALIZE_SENT: MarkSpec = step("qjm/finalize:sent", "the writer closes its segment");
+    step("qjm/recovery-finalize:sent", "a new writer finalizes the recovered segment");
+const START_SENT: MarkSpec = step("qjm/start-segment:sent", "the writer starts a segment");
+const EDITS_SENT: MarkSpec = step("qjm/edits:sent", "the writer sends a batch of edits");
+const FINALIZE_SENT: MarkSpec = step("qjm/finalize:sent", "the writer finalizes its segment");
 /// The shared log has a new writer: the end of the phase "journal recovery".
 pub const RECOVERED: MarkSpec = MarkSpec {
     name: "qjm/recovered",
@@ -67,13 +69,13 @@ pub(super) const fn of(step: Step) -> Mark {
 /// A writer has its epoch, and found this last segment (0 to 0: none).
 pub const RECOVERED_NOTE: NoteSpec = NoteSpec {
     name: "qjm/recovered",
-    phrase: "writer of epoch {0}; last segment {1} to {2}",
+    phrase: "recovered the edit log in epoch {0} (last segment: txid {1} to {2})",
     headline: true,
 };
 /// Too few journals answered, or none in time.
 pub const QUORUM_LOST: NoteSpec = NoteSpec {
     name: "qjm/quorum-lost",
-    phrase: "a quorum of journals {0:did not answer in time|failed|contradicted each other}",
+    phrase: "lost the JournalNode quorum ({0:timeout|too many failures|inconsistent responses})",
     headline: true,
 };
 

@@ -29,7 +29,7 @@ use crate::systems::hdfs::api::data_transfer::{
 pub const STREAMING: MarkSpec = MarkSpec {
     name: "hdfs-client/streaming",
     ends_phase: None,
-    meaning: "a client has a pipeline and sends data",
+    meaning: "a client has set up a write pipeline and starts sending data",
 };
 
 /// A block is sent in at most so many packets.

@@ -39,24 +39,33 @@ const fn note(name: &'static str, phrase: &'static str, headline: bool) -> NoteS
 
 /// Every note. The first field is the NameNode in question.
 pub const NOTES: &[NoteSpec] = &[
-    note("zkfc/health", "the health of {0p} is {1:unknown|not responding|healthy|unhealthy}", true),
-    note("elector/won", "holds the lock, for {0p}", true),
-    note("elector/quit", "leaves the election; {0p} {1:need not|must} be fenced", true),
-    note("elector/neutral", "cannot know who is active; {0p} is not told", false),
-    note("elector/breadcrumb", "the breadcrumb names {0p}", false),
-    note("zkfc/should-fence", "begins to fence {0p}", true),
+    note("zkfc/health", "marked {0p} as {1:unknown|not responding|healthy|unhealthy}", true),
+    note("elector/won", "acquired the election lock for {0p}", true),
+    note("elector/quit", "left the election; {0p} {1:does not need|needs} fencing", true),
+    note(
+        "elector/neutral",
+        "entered neutral mode (active NameNode unknown); {0p} keeps its state",
+        false,
+    ),
+    note("elector/breadcrumb", "recorded {0p} in the breadcrumb znode", false),
+    note("zkfc/should-fence", "started fencing {0p}", true),
     note(
         "zkfc/fenced",
-        "{0p} is fenced {1:gracefully|by the first method|by the second method|by a later method}",
+        "fenced {0p} {1:gracefully|with the first method|with the second method|with a later \
+         method}",
         true,
     ),
-    note("zkfc/fence-failed", "could not fence the old active, tries again", true),
-    note("zkfc/promoted", "{0p} is active, says its controller", true),
-    note("zkfc/not-promoted", "could not make {0p} active", true),
-    note("zkfc/demoted", "told {0p} to be standby, {1:in vain|which it is}", false),
-    note("zkfc/state-changed", "{0p} is not what its controller made it", true),
-    note("zkfc/ceded", "cedes: {0p} {1:was not demoted|is standby}; stays out for {2s} s", true),
-    note("zkfc/fatal", "the controller of {0p} gives up", true),
+    note("zkfc/fence-failed", "failed to fence the old active NameNode; will retry", true),
+    note("zkfc/promoted", "transitioned {0p} to active", true),
+    note("zkfc/not-promoted", "failed to transition {0p} to active", true),
+    note("zkfc/demoted", "{1:failed to transition|transitioned} {0p} to standby", false),
+    note("zkfc/state-changed", "found {0p} in an unexpected HA state", true),
+    note(
+        "zkfc/ceded",
+        "ceded the active role for {2s} s; {0p} {1:was not demoted|is standby}",
+        true,
+    ),
+    note("zkfc/fatal", "hit a fatal error and stopped managing {0p}", true),
 ];
 
 /// Attempts in vain, which would else count as the way to the next lock.
@@ -75,32 +84,32 @@ pub const MARKS: &[MarkSpec] = &[
     MarkSpec {
         name: "zkfc/not-responding-quit",
         ends_phase: Some("detection"),
-        meaning: "a controller leaves the election because its NameNode must be fenced",
+        meaning: "a ZKFC leaves the election because its NameNode must be fenced",
     },
     MarkSpec {
         name: "elector/lock-acquired",
         ends_phase: Some("lock"),
-        meaning: "a controller learns that it created the lock",
+        meaning: "a ZKFC acquires the election lock",
     },
     MarkSpec {
         name: "zkfc/fencing",
         ends_phase: None,
-        meaning: "a controller begins to fence the old active",
+        meaning: "a ZKFC starts fencing the old active NameNode",
     },
     MarkSpec {
         name: "zkfc/fenced",
         ends_phase: Some("fencing"),
-        meaning: "the old active is out of the way",
+        meaning: "the old active NameNode has been fenced",
     },
     MarkSpec {
         name: "elector/breadcrumb-written",
         ends_phase: None,
-        meaning: "the breadcrumb names the node to be promoted",
+        meaning: "a ZKFC has recorded its NameNode in the breadcrumb znode",
     },
     MarkSpec {
         name: "zkfc/transition-to-active:sent",
         ends_phase: None,
-        meaning: "a controller calls its NameNode to take over",
+        meaning: "a ZKFC sends transitionToActive to its NameNode",
     },
 ];
 

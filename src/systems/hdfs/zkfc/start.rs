@@ -109,7 +109,7 @@ impl Life {
             return match result {
                 Ok(()) | Err(ZkError::NodeExists) => self.format(nth + 1, ctx),
                 Err(ZkError::ConnectionLoss) => self.format(nth, ctx),
-                Err(_) => ctx.exit("exit(1): cannot make the parent znode"),
+                Err(_) => ctx.exit("exit(1): cannot create the parent znode"),
             };
         }
         match result {

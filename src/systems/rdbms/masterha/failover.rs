@@ -84,7 +84,7 @@ impl Masterha {
     /// Phase 1. What forbids a failover ends the manager.
     fn check_settings(&mut self, ctx: &mut Ctx<'_>) {
         if self.said[self.primary].is_some() {
-            return ctx.exit("the primary can be reached after all");
+            return ctx.exit("failover aborted: the primary is reachable");
         }
         let last = ctx.records::<Complete>(COMPLETE).and_then(|file| file.last()).copied();
         let now = ctx.now().wall.as_nanos();
@@ -92,8 +92,12 @@ impl Masterha {
         let others: Vec<_> = self.received().into_iter().map(|(_, other)| other).collect();
         match may_fail_over(&others, last, self.options.last_failover) {
             Ok(()) => {}
-            Err(Refusal::AnotherIsDead) => return ctx.exit("another server is dead as well"),
-            Err(Refusal::TooEarly) => return ctx.exit("the last failover was not long ago"),
+            Err(Refusal::AnotherIsDead) => {
+                return ctx.exit("failover aborted: another server is also down");
+            }
+            Err(Refusal::TooEarly) => {
+                return ctx.exit("failover aborted: the previous failover was too recent");
+            }
         }
         self.note(DEAD_PRIMARY, self.primary, ctx);
         self.shut_down(ctx);
@@ -107,7 +111,7 @@ impl Masterha {
         } else if self.checks.ssh == Some(true) {
             self.shells.run(self.options.servers[self.primary].node, Script::KillServer, ctx);
         } else if self.options.power_off.is_zero() {
-            ctx.exit("the primary cannot be shut down");
+            ctx.exit("failover aborted: could not shut down the primary");
         } else {
             ctx.arm(self.options.power_off, Tag::new(POWER));
         }
@@ -160,7 +164,7 @@ impl Masterha {
         let received = self.received();
         let others: Vec<_> = received.iter().map(|(_, other)| *other).collect();
         let Some(next) = select_new_master(&others) else {
-            return ctx.exit("no replica may become the primary");
+            return ctx.exit("failover aborted: no replica is eligible for promotion");
         };
         let latest = (0..others.len()).max_by_key(|at| (others[*at].1, usize::MAX - at));
         let latest = latest.filter(|latest| others[next].1 < others[*latest].1);
@@ -176,7 +180,7 @@ impl Masterha {
         self.stage = Stage::Evens { next, latest };
         let has = |at: usize| self.status(at).map(|status| (status.applied, status.received));
         let (Some((_, lacks)), Some((applied, received))) = (has(next), has(latest)) else {
-            return ctx.exit("a replica was lost during the failover");
+            return ctx.exit("failover aborted: a replica became unavailable");
         };
         if applied < received {
             ctx.arm(LOOK_PERIOD, Tag::new(LOOK));
@@ -199,7 +203,7 @@ impl Masterha {
     /// Phase 4, once the new primary accepts writes.
     fn on_promoted(&mut self, next: usize, ctx: &mut Ctx<'_>) {
         match self.status(next) {
-            None => ctx.exit("the new primary was lost during the failover"),
+            None => ctx.exit("failover aborted: the new primary became unavailable"),
             Some(status) if !status.writable => {
                 ctx.arm(LOOK_PERIOD, Tag::new(LOOK));
             }

@@ -106,7 +106,9 @@ impl MasterhaOptions {
             "SELECT" => Ping::Select,
             "CONNECT" => Ping::Connect,
             "INSERT" => Ping::Insert,
-            other => return Err(format!("ping_type is CONNECT, SELECT or INSERT, not {other}")),
+            other => {
+                return Err(format!("ping_type must be CONNECT, SELECT or INSERT, not {other}"));
+            }
         };
         Ok(MasterhaOptions {
             servers,
@@ -247,7 +249,7 @@ impl Masterha {
         if ctx.starts() == 1 {
             ctx.arm(SET_UP_RETRY, Tag::new(LOOK));
         } else {
-            ctx.exit("a server is dead or does not copy the primary, but must");
+            ctx.exit("a required server is down or is not replicating from the primary");
         }
     }
 
@@ -387,7 +389,7 @@ impl Process for Masterha {
                 POWER => self.cut_power(ctx),
                 _ => self.look(ctx),
             },
-            Input::Disk(..) => ctx.exit("the failover is completed"),
+            Input::Disk(..) => ctx.exit("failover completed"),
             Input::Admin(slot) => ctx.discard(slot),
             Input::Granted(_) | Input::Flow(..) => {}
         }

@@ -147,7 +147,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         if let Some(blocks) = self.blocks.as_mut().filter(|blocks| !blocks.manager.leads())
             && blocks.manager.lead(self.namespace.blocks()) == Err(Unregistered)
         {
-            return StepOutcome::Failed("a block is corrupt on a datanode that does not exist");
+            return StepOutcome::Failed("corrupt block reported for an unregistered DataNode");
         }
         self.care_for_blocks();
         StepOutcome::Done
