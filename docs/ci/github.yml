@@ -1,9 +1,9 @@
-# A GitHub Actions workflow: put it into .github/workflows/ of a repository that keeps scenarios.
+# GitHub Actions workflow. Copy it to .github/workflows/ and set the variables under `env`.
 #
-# A pull request is judged by what was found before, by a minute of search, and by a comparison with
-# the design as it was. Findings become annotations of the scenario, alerts of code scanning and a part
-# of the job's summary. At night the search goes on for longer, each night elsewhere.
-# New findings lie beside $FINDINGS: move them there to keep them.
+# For a pull request, it replays saved findings, fuzzes for one minute and compares the design with
+# the target branch. Findings appear as annotations, as code scanning alerts and in the job summary.
+# The nightly job fuzzes for one hour with a new seed.
+# New findings are written to $FINDINGS-new. Move them to $FINDINGS to keep them as regression tests.
 name: failover
 
 on:
@@ -13,10 +13,10 @@ on:
   workflow_dispatch:
 
 env:
-  DESIGN: scenarios/fuzz/hdfs-ha.toml   # what is searched; without faults of its own
-  FINDINGS: tests/findings              # what was found before; may be missing
-  DISASTER: builtin/disasters/process-kill.toml   # under which it is compared
-  HADR_GIT: ""                          # where hadr comes from, unless this is its own repository
+  DESIGN: scenarios/fuzz/hdfs-ha.toml   # design to test; must not define faults
+  FINDINGS: tests/findings              # saved findings; the folder is optional
+  DISASTER: builtin/disasters/process-kill.toml   # disaster for the comparison
+  HADR_GIT: ""                          # Git URL of hadr; empty only in hadr's own repository
 
 permissions:
   contents: read
@@ -42,23 +42,23 @@ jobs:
 
       - name: Install
         run: |
-          if [ -z "$HADR_GIT" ] && command -v hadr; then exit 0; fi   # cargo knows a newer revision
+          if [ -z "$HADR_GIT" ] && command -v hadr; then exit 0; fi   # with HADR_GIT, cargo checks for updates
           if [ -n "$HADR_GIT" ]; then from=(--git "$HADR_GIT"); else from=(--path .); fi
           cargo install --locked "${from[@]}"
 
-      - name: What was found before stays mended
+      - name: Replay saved findings
         run: |
           if [ -d "$FINDINGS" ]; then hadr replay "$FINDINGS"; fi
 
-      - name: A minute of search
+      - name: Fuzz for one minute
         if: github.event_name != 'schedule'
         run: hadr fuzz "$DESIGN" --time 60s --out "$FINDINGS-new" --junit junit.xml --sarif hadr.sarif
 
-      - name: A night of search
+      - name: Fuzz for one hour
         if: github.event_name == 'schedule'
         run: hadr fuzz "$DESIGN" --time 60m --seed "$(date +%Y%m%d)" --out "$FINDINGS-new" --junit junit.xml --sarif hadr.sarif
 
-      - name: Not worse than before
+      - name: Compare with the target branch
         if: github.event_name == 'pull_request'
         run: |
           git worktree add --detach before "origin/${GITHUB_BASE_REF:-main}"

@@ -1,23 +1,23 @@
-# A GitLab job: include it from .gitlab-ci.yml of a repository that keeps scenarios.
+# GitLab CI job. Copy it to your repository, set its variables and include it from .gitlab-ci.yml:
 #
 #   include: docs/ci/gitlab.yml
 #
-# A merge request is judged by what was found before, by a minute of search, and by a comparison with
-# the design as it was. A scheduled pipeline searches for an hour, each time elsewhere.
-# New findings lie beside $FINDINGS: move them there to keep them.
+# For a merge request, it replays saved findings, fuzzes for one minute and compares the design with
+# the target branch. A scheduled pipeline fuzzes for one hour, with a new seed each day.
+# New findings are written to $FINDINGS-new. Move them to $FINDINGS to keep them as regression tests.
 failover:
   image: rust:1-bookworm
   timeout: 90m
   variables:
-    DESIGN: scenarios/fuzz/hdfs-ha.toml   # what is searched; without faults of its own
-    FINDINGS: tests/findings              # what was found before; may be missing
-    DISASTER: builtin/disasters/process-kill.toml   # under which it is compared
-    HADR_GIT: ""                          # where hadr comes from, unless this is its own repository
+    DESIGN: scenarios/fuzz/hdfs-ha.toml   # design to test; must not define faults
+    FINDINGS: tests/findings              # saved findings; the folder is optional
+    DISASTER: builtin/disasters/process-kill.toml   # disaster for the comparison
+    HADR_GIT: ""                          # Git URL of hadr; empty only in hadr's own repository
     GIT_DEPTH: 0
     CARGO_HOME: $CI_PROJECT_DIR/.cargo
   cache:
     key: hadr
-    # Without its two records cargo takes the cached program for somebody else's, and fails.
+    # Without the two .crates files, cargo refuses to overwrite the cached binary.
     paths: [.cargo/registry, .cargo/bin, .cargo/.crates.toml, .cargo/.crates2.json]
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"

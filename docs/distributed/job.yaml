@@ -1,10 +1,10 @@
-# A comparison of hadr as an Indexed Job of Kubernetes: each index runs one part. Fill it in and start it with
+# Runs `hadr compare` as a Kubernetes Indexed Job, with one shard per index. To start it:
 #
 #   export IMAGE=registry.example.com/hadr:1 PARTS=64 PARALLEL=16 CLAIM=results
-#   export CAMPAIGN='/scenarios/stock-qjm.toml /scenarios/process-kill.toml --runs 100000'
+#   export CAMPAIGN='builtin/architectures/stock-qjm.toml builtin/disasters/process-kill.toml --runs 100000'
 #   envsubst '$IMAGE $PARTS $PARALLEL $CLAIM $CAMPAIGN' <docs/distributed/job.yaml | kubectl apply -f -
 #
-# and then, where the volume is mounted: hadr merge /results/shard-*.jsonl
+# When it completes, mount the volume and run: hadr merge /results/shard-*.jsonl
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,12 +1,11 @@
-"""A comparison of hadr on the executors of a Spark cluster; the same bytes as on one machine.
+"""Runs `hadr compare` on a Spark cluster. The output is byte-identical to that of one machine.
 
     spark-submit docs/distributed/spark.py --parts 64 --out comparison \\
-        scenarios/architectures/stock-qjm.toml scenarios/disasters/process-kill.toml --runs 100000
+        builtin/architectures/stock-qjm.toml builtin/disasters/process-kill.toml --runs 100000
 
-Everything that is not named below is handed to `hadr compare`; `--junit`, `--sarif`, `--lang`, `--format` and `--quiet` to `hadr merge`.
-Each task runs one part of the campaign; Spark runs a lost one
-again, elsewhere. Driver and executors need `hadr` and the scenario files under the same paths: a shared file system, or the
-image of the cluster.
+`--junit`, `--sarif`, `--lang`, `--format` and `--quiet` are passed to `hadr merge`, and unrecognized arguments to `hadr compare`.
+Each task runs one shard, and Spark retries lost tasks. The driver and executors need `hadr` and the scenario files at the
+same paths, on a shared file system or in the cluster image.
 """
 
 import argparse
@@ -29,17 +28,17 @@ def run(hadr, campaign, where, nth, parts):
         command = [hadr, "compare", *campaign, *part]
         done = subprocess.run(command, cwd=where, stderr=subprocess.PIPE, text=True)
         if done.returncode != 0:
-            raise RuntimeError(f"part {nth} of {parts}: {done.stderr}")
+            raise RuntimeError(f"shard {nth} of {parts}: {done.stderr}")
         return nth, pathlib.Path(folder, f"shard-{nth}-of-{parts}.jsonl").read_bytes()
 
 
 def main():
     """Spreads the parts, gathers them, and merges."""
     parser = argparse.ArgumentParser(description="hadr compare on Spark", allow_abbrev=False)
-    parser.add_argument("--parts", type=int, default=64, help="several for each core")
+    parser.add_argument("--parts", type=int, default=64, help="number of shards; use several per core")
     parser.add_argument("--out", type=pathlib.Path, default=pathlib.Path("reports/out/compare"))
-    parser.add_argument("--hadr", default="hadr", help="the program, on driver and executors")
-    parser.add_argument("--jobs", default="1", help="threads of a task: spark.task.cpus")
+    parser.add_argument("--hadr", default="hadr", help="path to hadr on the driver and executors")
+    parser.add_argument("--jobs", default="1", help="threads per task; match spark.task.cpus")
     parser.add_argument("--quiet", action="store_true")
     for flag in OF_MERGE:
         parser.add_argument(flag)

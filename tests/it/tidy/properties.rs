@@ -1,6 +1,6 @@
 //! Properties: none without a planted violation that it catches and a look-alike that it spares.
 //!
-//! Here: that each has its file, its two-sided test and its row in docs/PROPERTIES.md, and that
+//! Here: that each has its file, its two-sided test and its row in docs/reference, and that
 //! every historic bug has a row, a test and a history after its report.
 //! Never here: what the properties say.
 //! Modelled on: STYLE, rule 20; the mutation ledger.
@@ -13,7 +13,7 @@ use super::{file, files, nothing_wrong};
 #[test]
 fn every_property_has_a_planted_violation_that_it_catches() {
     let oracle = files(&["src/oracle"], "rs");
-    let ledger = file("docs/PROPERTIES.md");
+    let ledger = file("docs/reference/properties.md");
     let mut wrong = Vec::new();
     for property in PROPERTIES {
         let row = format!("name: \"{}\"", property.name);
@@ -29,8 +29,9 @@ fn every_property_has_a_planted_violation_that_it_catches() {
         if !tested {
             wrong.push(format!("{}: no test `catches_…_and_spares_…`", home.path));
         }
-        if !ledger.lines().any(|line| line.starts_with(&format!("| `{}` |", property.name))) {
-            wrong.push(format!("docs/PROPERTIES.md has no row of {}", property.name));
+        let documented = format!("| `{}` | {} |", property.name, property.meaning);
+        if !ledger.lines().any(|line| line.starts_with(&documented)) {
+            wrong.push(format!("docs/reference/properties.md lacks the row {documented}"));
         }
     }
     nothing_wrong(&wrong);
@@ -53,11 +54,11 @@ fn every_plant_has_a_history_after_its_report() {
 #[test]
 fn every_plant_has_a_row_and_a_test_that_names_it() {
     let tests = files(&["tests", "src"], "rs");
-    let ledger = file("docs/PROPERTIES.md");
+    let ledger = file("docs/reference/bug-detection.md") + &file("docs/reference/injected-bugs.md");
     let mut wrong = Vec::new();
     for plant in Registry::builtin().plants() {
-        if !ledger.lines().any(|line| line.starts_with(&format!("| `{}` |", plant.name))) {
-            wrong.push(format!("docs/PROPERTIES.md has no row of {}", plant.name));
+        if !ledger.contains(&format!("| `{}` |", plant.name)) {
+            wrong.push(format!("docs/reference/bug-detection.md has no row for {}", plant.name));
         }
         // As it is named, or as the constant that holds its name.
         let constant = plant.name.replace('-', "_").to_uppercase();
