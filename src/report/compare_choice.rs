@@ -14,8 +14,16 @@ use crate::campaign::lead::Lead;
 use crate::campaign::year::Split;
 use crate::engine::time::SimDuration;
 
+const LEGEND: [&str; 4] = [
+    "Downtime and data loss (the time span of lost writes) are summed over services.",
+    "> marks a lower bound; such designs rank last. Sites are data centres + witness sites.",
+    "Split brain counts only stale reads and divergence.",
+    "Disaster frequencies and prices are assumptions: see `hadr list prices` and --prices.",
+];
+const DOMINATED: &str = "dominated: another design is better in one measure and no worse in any.";
+
 /// 1 234 567.
-fn grouped(n: u64) -> String {
+pub(super) fn grouped(n: u64) -> String {
     let digits = n.to_string();
     let mut text = String::new();
     for (at, digit) in digits.chars().enumerate() {
@@ -35,10 +43,10 @@ fn span(span: SimDuration, at_least: bool) -> String {
 /// A million years by how many split brains they have.
 fn once_in(choice: &Choice) -> String {
     match 1_000_000_u64.checked_div(choice.split_brains) {
-        None if choice.split.is_some() => "seen".to_owned(),
-        None => "not seen".to_owned(),
-        Some(0 | 1) => "each year".to_owned(),
-        Some(years) => format!("each {} years", grouped(years)),
+        None if choice.split.is_some() => "observed".to_owned(),
+        None => "not observed".to_owned(),
+        Some(0 | 1) => "every year".to_owned(),
+        Some(years) => format!("every {} years", grouped(years)),
     }
 }
 
@@ -48,7 +56,7 @@ fn row(choice: &Choice) -> [String; 10] {
     [
         choice.architecture.clone(),
         span(choice.away, choice.away_at_least),
-        if choice.is_audited { lost } else { "not audited".to_owned() },
+        if choice.is_audited { lost } else { "not verified".to_owned() },
         once_in(choice),
         format!("{}{witnesses}", bill.data_centres),
         bill.copies.to_string(),
@@ -65,28 +73,28 @@ fn ahead(lead: &Lead, paint: Paint) -> String {
         10_000.. => told(span),
     };
     if lead.by.as_millis() < 1_000 {
-        return paint.with(Ink::Doubt, &format!("level with {} in these runs", lead.over));
+        return paint.with(Ink::Doubt, &format!("tied with {} in these runs", lead.over));
     }
     let doubt = lead.give_or_take.map_or(String::new(), |doubt| format!(" ± {}", told(doubt)));
-    let text = format!("ahead of {} by {}{doubt} a year", lead.over, told(lead.by));
+    let text = format!("{}{doubt} less per year than {}", told(lead.by), lead.over);
     match lead.may_be_chance() {
-        true => paint.with(Ink::Doubt, &format!("{text}: that may be chance, more --runs tell")),
+        true => paint.with(Ink::Doubt, &format!("{text} (not significant; increase --runs)")),
         false => text,
     }
 }
 
 /// The table and the advice.
 pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
-    let cost = format!("{} a year", decision.currency);
+    let cost = format!("{}/year", decision.currency);
     let heads = [
         "design",
-        "away",
-        "writes lost",
+        "downtime",
+        "data loss",
         "split brain",
-        "places",
-        "copies",
+        "sites",
+        "replicas",
         "servers",
-        "people",
+        "staff",
         &cost,
         "t CO2",
     ];
@@ -102,21 +110,24 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         });
         cells.collect::<String>()
     };
-    let title =
-        "what a mean year costs users, all services together, and owners, by `hadr list prices`";
+    let title = "Expected annual downtime, data loss and cost";
     let mut page = format!("\n{}\n", paint.with(Ink::Strong, title));
     page.push_str(&format!("{}\n", paint.with(Ink::Faint, &line(heads.to_vec()))));
     for (choice, row) in decision.choices.iter().zip(&rows) {
         let mut text = line(row.iter().map(String::as_str).collect());
         if choice.beaten {
-            text = paint.with(Ink::Faint, &format!("{text}  another is better in all"));
+            text = paint.with(Ink::Faint, &format!("{text}  dominated"));
         }
         page.push_str(&format!("{text}\n"));
     }
-    page.push('\n');
+    let dominated = decision.choices.iter().any(|choice| choice.beaten).then_some(DOMINATED);
+    for note in LEGEND.into_iter().chain(dominated) {
+        page.push_str(&format!("  {}\n", paint.with(Ink::Faint, note)));
+    }
+    page.push_str(&format!("\n{}\n", paint.with(Ink::Strong, "Recommendation")));
     for (why, names) in [
-        ("in no sum, since some design lacks it", &decision.unshared),
-        ("left out, since no disaster with a rate has struck it", &decision.unstruck),
+        ("the totals exclude services that some designs lack", &decision.unshared),
+        ("not ranked, because no disaster with a frequency was injected", &decision.unstruck),
     ] {
         if !names.is_empty() {
             let text = format!("{why}: {}", names.join(", "));
@@ -124,47 +135,53 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         }
     }
     if decision.runs == 1 {
-        let text = "no advice: one run cannot tell a lead from chance; give more --runs";
+        let text = "no recommendation: one run is too few to rank designs; increase --runs";
         page.push_str(&format!("  {}\n", paint.with(Ink::Doubt, text)));
     }
     for advice in &decision.advice {
         let Advice { why, architecture, mostly, look, stays_away, unless, lead, .. } = advice;
         let because = match why {
-            Why::Best => "the least time without service and writes lost",
-            Why::Cheapest => "the cheapest that keeps every objective",
-            Why::SmallestStep => "the smallest step from the baseline to something better",
+            Why::Best => "recommended for lowest downtime and data loss",
+            Why::Cheapest => "cheapest design that meets every objective",
+            Why::SmallestStep => "smallest upgrade that improves on the baseline",
         };
         let name = paint.with(Ink::Strong, architecture);
         let away = if mostly.is_empty() {
-            "never away".into()
+            "no downtime".into()
         } else {
-            format!("mostly away by {mostly}")
+            format!("main cause of downtime: {mostly}")
         };
-        page.push_str(&format!("  {name}: {because}; {away}\n"));
+        page.push_str(&format!("  {name}: {because}\n"));
         let mut own = decision.choices.iter().filter(|one| one.architecture == *architecture);
         if own.any(|one| one.away_at_least || one.lost_at_least) {
-            let text = "its year is a lower bound: the order may only tell whose runs ended sooner";
+            let text = "its totals are lower bounds, so the ranking may reflect only run lengths";
             page.push_str(&format!("    {}\n", paint.with(Ink::Bad, text)));
         }
         if let Some(lead) = lead {
             page.push_str(&format!("    {}\n", ahead(lead, paint)));
         }
+        page.push_str(&format!("    {away}\n"));
         if let Some(Unless { disaster, rarer, tenths, architecture }) = unless {
-            let (times, how) = (tenths / 10, if *rarer { "as rare" } else { "as frequent" });
-            let rate = format!("were {disaster} {times}.{} times {how}", tenths % 10);
-            page.push_str(&format!("    {rate}, {architecture} would draw level\n"));
+            let (times, how) = (tenths / 10, if *rarer { "rarer" } else { "as frequent" });
+            let rate = format!("{disaster} were {times}.{} times {how}", tenths % 10);
+            page.push_str(&format!("    {architecture} would tie if {rate}\n"));
         }
         for (service, disaster) in stays_away {
-            let text =
-                format!("not weighed, since others lack it: {service} stays away after {disaster}");
+            let text = format!(
+                "{service} did not recover from {disaster} (not counted: other designs lack it)"
+            );
             page.push_str(&format!("    {}\n", paint.with(Ink::Bad, &text)));
         }
         for (ink, why, names) in [
-            (Ink::Bad, "not weighed, since others lack it: writes are lost of", &advice.loses),
-            (Ink::Doubt, "charged with nothing for what did not strike it:", &advice.spared),
             (
                 Ink::Bad,
-                "not weighed, for want of a rate: it stays away or loses writes after",
+                "data loss not counted, in services that other designs lack:",
+                &advice.loses,
+            ),
+            (Ink::Doubt, "not injected, so counted as zero downtime:", &advice.spared),
+            (
+                Ink::Bad,
+                "not counted (no frequency set), but it did not recover or lost data in:",
                 &advice.unrated,
             ),
         ] {
@@ -173,31 +190,32 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
                 page.push_str(&format!("    {}\n", paint.with(ink, &text)));
             }
         }
-        page.push_str(&format!("    {}\n", paint.with(Ink::Faint, look)));
+        page.push_str(&format!("    reproduce: {}\n", paint.with(Ink::Faint, look)));
     }
     let split = decision.choices.iter().filter_map(|one| Some((one, one.split.as_ref()?)));
     let split: Vec<_> = split.collect();
     for (Choice { architecture, .. }, Split { disaster, resource, unrated }) in &split {
-        let why = format!("never advised, for a split brain of {resource} under {disaster}");
+        let why = format!("not recommended: split brain on {resource} under {disaster}");
         page.push_str(&format!("  {}\n", paint.with(Ink::Bad, &format!("{architecture}: {why}"))));
         if !unrated.is_empty() {
-            let also = format!("and, in no count for want of a rate, under {}", unrated.join(", "));
+            let also = format!("also under {} (not counted: no frequency set)", unrated.join(", "));
             page.push_str(&format!("    {}\n", paint.with(Ink::Bad, &also)));
         }
     }
     if !decision.advice.is_empty() {
         let (runs, share) = (plural(decision.runs, "run"), percent("", decision.unseen()));
         let text = format!(
-            "{runs} may miss a split brain that {share} of a disaster's strikes have, and it would \
-             rule a design out"
+            "{runs} could miss a disqualifying split brain with a probability of up to {share} per \
+             disaster"
         );
         page.push_str(&format!("  {}\n", paint.with(Ink::Doubt, &text)));
     }
     for Choice { architecture, bill, .. } in &decision.choices {
         let Some(percent) = bill.line_carries_percent else { continue };
         let text = format!(
-            "{architecture}: a line carries only {percent} % of written_tb_a_day in the prices: \
-             copies would fall ever further behind, which these runs' light load does not show"
+            "{architecture}: a link can carry only {percent} % of written_tb_per_day in the \
+             prices;\n    replication lag would keep growing, which the light simulated load does \
+             not show"
         );
         page.push_str(&format!("  {}\n", paint.with(Ink::Bad, &text)));
     }
@@ -206,12 +224,12 @@ pub(super) fn decision(decision: &Decision, paint: Paint) -> String {
         let mut choices = decision.choices.iter();
         let is_any_narrow = choices.any(|one| one.bill.line_carries_percent.is_some());
         let other = if split.is_empty() && !is_any_narrow { "" } else { "other " };
-        let none = &format!("no {other}design is seen to keep every objective in each disaster");
+        let none = &format!("no {other}design was shown to meet all objectives in every disaster");
         page.push_str(&format!("  {}\n", paint.with(Ink::Bad, none)));
     }
     if decision.no_objectives {
-        let hint = "say what must hold, --set 'objectives=[\"hdfs-write.rto_p95 < 10m\"]', and the \
-                    cheapest design that keeps it is named";
+        let hint = "to find the cheapest design that meets your objectives, set them, for \
+                    example:\n    --set 'objectives=[\"hdfs-write.rto_p95 < 10m\"]'";
         page.push_str(&format!("  {}\n", paint.with(Ink::Faint, hint)));
     }
     page
@@ -227,8 +245,11 @@ mod tests {
             let [by, doubt] = [by_s, doubt_s].map(SimDuration::from_secs);
             ahead(&Lead { over: "warm".to_string(), by, give_or_take: Some(doubt) }, Paint::PLAIN)
         };
-        assert_eq!(told(0, 0), "level with warm in these runs");
-        assert!(told(5, 9).starts_with("ahead of warm") && told(5, 9).contains("may be chance"));
-        assert!(told(9, 5).starts_with("ahead of warm") && told(9, 5).ends_with("a year"));
+        assert_eq!(told(0, 0), "tied with warm in these runs");
+        assert_eq!(
+            told(5, 9),
+            "5.00 s ± 9.00 s less per year than warm (not significant; increase --runs)"
+        );
+        assert_eq!(told(9, 5), "9.00 s ± 5.00 s less per year than warm");
     }
 }

@@ -13,7 +13,7 @@ use crate::campaign::summary::{CellSummary, Rto, ServiceSummary, Summary};
 use crate::engine::time::SimDuration;
 
 /// Of a cell in which no run had an outage.
-pub const UNNOTICED: &str = "not noticed";
+pub const UNNOTICED: &str = "no outage";
 /// Fewer rows in which nothing happened stay in their table.
 const QUIET_MIN: usize = 3;
 
@@ -158,12 +158,10 @@ pub fn levels(summary: &Summary) -> Option<Overview> {
         (design.clone(), disasters.map(|disaster| glance(design, disaster)).collect())
     };
     Some(Overview {
-        title:
-            "levels of GB/T 20988-2007, by its times for RTO and RPO, in the worst run; none: not \
-                back, all lost, not audited, or not struck"
-                .to_owned(),
+        title: "Disaster recovery level (GB/T 20988-2007) by RTO and RPO of the worst run"
+            .to_owned(),
         corner: "design",
-        columns: columns.iter().cloned().chain(["the lowest".to_owned()]).collect(),
+        columns: columns.iter().cloned().chain(["lowest level".to_owned()]).collect(),
         rows: rows.iter().map(row).collect(),
     })
 }
@@ -197,7 +195,7 @@ fn glance(
         (Some(NONE), _) | (None, Some(NONE) | None) => {
             let noticed = service.noticed;
             if 0 < noticed.events {
-                let text = format!("noticed {}/{}", noticed.events, noticed.of);
+                let text = format!("outage {}/{}", noticed.events, noticed.of);
                 flags.insert(0, Flag { text, ink: Ink::Doubt });
             }
             UNNOTICED.to_owned()
@@ -237,12 +235,12 @@ fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
 
 fn of_service(cell: &CellSummary, service: &ServiceSummary) -> [Option<Flag>; 6] {
     [
-        cell.is_unstruck().then(|| Flag { text: "no timely fault".to_owned(), ink: Ink::Doubt }),
-        flag("never back", (service.censored, service.runs), Ink::Bad),
-        flag("mostly up", (service.fitful, service.runs), Ink::Doubt),
-        flag("some served", (service.partial, service.runs), Ink::Doubt),
-        flag("loses writes", (service.lost.events, service.lost.of), Ink::Bad),
-        flag("half there", (service.halved, service.runs), Ink::Bad),
+        cell.is_unstruck().then(|| Flag { text: "no valid injection".to_owned(), ink: Ink::Doubt }),
+        flag("not recovered", (service.censored, service.runs), Ink::Bad),
+        flag("intermittent", (service.fitful, service.runs), Ink::Doubt),
+        flag("partial outage", (service.partial, service.runs), Ink::Doubt),
+        flag("data loss", (service.lost.events, service.lost.of), Ink::Bad),
+        flag("partial writes", (service.halved, service.runs), Ink::Bad),
     ]
 }
 
@@ -270,8 +268,8 @@ mod tests {
             let cell = summarize(&comparison).cells.remove(2);
             worst_grade(&cell, None).map(|seen| seen.title())
         };
-        assert_eq!(told([3, 999]).as_deref(), Some("dual belief (< 1 s)"));
-        assert_eq!(told([600_000, 3]).as_deref(), Some("dual belief (600 s)"));
+        assert_eq!(told([3, 999]).as_deref(), Some("dual active (< 1 s)"));
+        assert_eq!(told([600_000, 3]).as_deref(), Some("dual active (10 min)"));
     }
 
     #[test]
@@ -282,7 +280,7 @@ mod tests {
         let (design, glances) = &rows[2];
         let texts: Vec<_> = glances[0].flags.iter().map(|flag| flag.text.as_str()).collect();
         assert_eq!(design, "nfs-unfenced");
-        assert_eq!(texts, ["divergence", "loses writes", "half there"]);
+        assert_eq!(texts, ["divergence", "data loss", "partial writes"]);
         assert_eq!((glances[1].value.as_str(), glances[1].lacking), ("n/a", true));
     }
 
@@ -297,8 +295,8 @@ mod tests {
             let overview = overviews(&summarize(&comparison)).remove(0);
             overview.rows[1].1[0].flags.iter().map(|flag| flag.text.clone()).collect::<String>()
         };
-        assert_eq!(flags(5, 5, false), "mostly up 1/10", "a late relapse");
-        assert_eq!(flags(999, 5, false), "some served 1/10", "one client hangs");
+        assert_eq!(flags(5, 5, false), "intermittent 1/10", "a late relapse");
+        assert_eq!(flags(999, 5, false), "partial outage 1/10", "one client hangs");
         assert_eq!([flags(999, 999, false), flags(0, 1, true)], ["", ""]);
     }
 
@@ -309,14 +307,14 @@ mod tests {
         comparison.records[1].iter_mut().for_each(sample::spare);
         let summary = summarize(&comparison);
         let Glance { value, flags, .. } = &overviews(&summary)[0].rows[1].1[0];
-        assert_eq!([value, &flags[0].text], [UNNOTICED, "no timely fault"]);
+        assert_eq!([value, &flags[0].text], [UNNOTICED, "no valid injection"]);
         assert_eq!(summary.paired.len(), pairs - 1);
     }
 
     #[test]
     fn rows_are_folded_only_if_nothing_at_all_happened_in_them() {
         let calm = Glance { value: UNNOTICED.into(), ..Glance::default() };
-        let flags = vec![Flag { text: "loses writes".into(), ink: Ink::Bad }];
+        let flags = vec![Flag { text: "data loss".into(), ink: Ink::Bad }];
         let (lossy, lacking) =
             (Glance { flags, ..calm.clone() }, Glance { lacking: true, ..Glance::default() });
         let rows = [[&calm, &calm], [&calm, &lossy], [&lacking, &calm], [&lacking; 2], [&calm; 2]];

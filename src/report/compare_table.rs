@@ -4,13 +4,14 @@
 //! Never here: alignment, markup.
 //! Modelled on: the tables of a design review.
 
-use super::decimal::{brief, brief_signed};
+use super::decimal::brief;
 use super::paint::Ink;
 use super::run_text::plural;
 use crate::campaign::summary::{
     CellSummary, Difference, Paired, Quantile, ResourceSummary, Rpo, Rto, ServiceSummary, Share,
     Summary, graded,
 };
+use crate::engine::time::SimDuration;
 
 /// What a cell says, with what qualifies it beneath.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,15 +48,15 @@ pub struct Table {
 
 /// The columns that say something in some table.
 const COLUMNS: [(&str, &str); 9] = [
-    ("p50", "RTO of half of the runs is no longer, in seconds"),
-    ("p95", "RTO of 95 % of the runs is no longer"),
-    ("p99", "RTO of 99 % of the runs is no longer"),
-    ("max", "longest RTO seen; beneath: share of runs that may exceed it, with 95 % confidence"),
-    ("never", "runs that ended within an outage"),
-    ("lost", "runs that lost acknowledged writes"),
-    ("RPO", "greatest age of a loss seen, in seconds; beneath: most writes lost in one run"),
-    ("split brain", "worst grade seen and runs that reached it"),
-    ("against first", "median of the paired RTO differences from the first design, in seconds"),
+    ("p50 RTO", "median RTO"),
+    ("p95 RTO", "95th percentile of RTO"),
+    ("p99 RTO", "99th percentile of RTO"),
+    ("max RTO", "longest RTO; second line: share of runs that may exceed it, at 95 % confidence"),
+    ("not recovered", "runs that ended during an outage"),
+    ("data loss", "runs that lost acknowledged writes"),
+    ("max RPO", "largest RPO; second line: most writes lost in one run"),
+    ("split brain", "worst grade observed, and the number of runs that reached it"),
+    ("RTO vs first", "median RTO difference from the first design, paired by seed"),
 ];
 
 /// All tables of a comparison; disasters and services in the order of the plan.
@@ -134,16 +135,42 @@ fn plain(value: impl Into<String>) -> Entry {
     Entry { value: value.into(), beneath: String::new(), ink: None }
 }
 
+/// Formats a duration with its unit: `2.53 s`, `384 s`, `52 min`, `2.5 h`.
+///
+/// Durations under ten minutes stay in seconds so that they can be compared with timeouts.
+pub(super) fn duration_text(duration: SimDuration) -> String {
+    let seconds = duration.as_millis() / 1_000;
+    match seconds {
+        _ if duration.is_zero() => "0 s".to_owned(),
+        0..600 => format!("{} s", brief(duration)),
+        600..7_200 => format!("{} min", (seconds + 30) / 60),
+        7_200.. => {
+            let tenths = (seconds + 180) / 360;
+            format!("{}.{} h", tenths / 10, tenths % 10)
+        }
+    }
+}
+
+/// Formats a signed duration. A difference that rounds to zero has no sign.
+fn signed_duration_text(nanos: i128) -> String {
+    let size = SimDuration::from_nanos(u64::try_from(nanos.abs()).unwrap_or(u64::MAX));
+    if brief(size) == brief(SimDuration::ZERO) {
+        return duration_text(SimDuration::ZERO);
+    }
+    format!("{}{}", if nanos < 0 { "-" } else { "+" }, duration_text(size))
+}
+
 pub(super) fn rto_text(rto: Rto) -> String {
     match rto {
-        Rto::Lasted(span) => brief(span),
-        Rto::LongerThan(span) => format!("> {}", brief(span)),
+        Rto::Lasted(span) => duration_text(span),
+        Rto::LongerThan(span) => format!("> {}", duration_text(span)),
     }
 }
 
 fn quantile(quantile: Option<&Quantile<Rto>>) -> Entry {
     let Some(Quantile { at, lower, upper }) = quantile else { return plain(NOTHING) };
-    let beneath = format!("{}…{}", rto_text(*lower), rto_text(*upper));
+    let (lower, upper) = (rto_text(*lower), rto_text(*upper));
+    let beneath = if lower == upper { lower } else { format!("{lower}…{upper}") };
     Entry { value: rto_text(*at), beneath, ink: at.censored().then_some(Ink::Bad) }
 }
 
@@ -170,7 +197,7 @@ fn rpo(service: &ServiceSummary) -> Entry {
         Some(Rpo::Lost(_) | Rpo::NotAudited) if 0 < censored => Entry {
             value: "?".into(),
             beneath: format!(
-                "{} not audited",
+                "{} not verified",
                 plural(usize::try_from(censored).unwrap_or(0), "run")
             ),
             ink: Some(Ink::Doubt),
@@ -178,9 +205,9 @@ fn rpo(service: &ServiceSummary) -> Entry {
         Some(Rpo::Lost(age)) => {
             let lost = service.lost_most;
             let beneath = if lost == 0 { String::new() } else { format!("≤ {lost} writes") };
-            let more = if service.rpo_at_least { "≥" } else { "" };
+            let more = if service.rpo_at_least { "≥ " } else { "" };
             Entry {
-                value: format!("{more}{}", brief(age)),
+                value: format!("{more}{}", duration_text(age)),
                 beneath,
                 ink: (lost != 0).then_some(Ink::Bad),
             }
@@ -209,7 +236,7 @@ impl Seen {
 
 /// The worst of any resource that matters to a service, or at all.
 pub(super) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<Seen> {
-    const GRADES: [&str; 4] = ["none", "dual belief", "stale reads", "divergence"];
+    const GRADES: [&str; 4] = ["none", "dual active", "stale reads", "divergence"];
     (0..4).rev().find_map(|grade| {
         let matters = |one: &&ResourceSummary| {
             service.is_none_or(|service| one.services.iter().any(|name| name == service))
@@ -219,9 +246,9 @@ pub(super) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<S
         let is_open = seen.clone().any(|one| one.dual_is_open);
         let longest = seen.map(|one| one.dual_belief_most).max()?;
         let window = (grade == 1).then(|| match longest.as_millis() {
-            _ if is_open => format!("> {} s", brief(longest)),
+            _ if is_open => format!("> {}", duration_text(longest)),
             0..1_000 => "< 1 s".to_owned(),
-            1_000.. => format!("{} s", brief(longest)),
+            1_000.. => duration_text(longest),
         });
         (0 < share.events).then_some(Seen { grade, name: GRADES[grade], share, window })
     })
@@ -243,11 +270,11 @@ fn split_brain(cell: &CellSummary, service: &str) -> Entry {
 
 fn difference(paired: &Paired) -> Entry {
     let text = |difference: Difference| match difference {
-        Difference::Shorter => "first never".to_owned(),
-        Difference::By(ns) => brief_signed(ns),
-        Difference::Longer => "never".to_owned(),
+        Difference::Shorter => "shorter".to_owned(),
+        Difference::By(ns) => signed_duration_text(ns),
+        Difference::Longer => "longer".to_owned(),
     };
-    let Some(median) = paired.median else { return plain("both never") };
+    let Some(median) = paired.median else { return plain("unknown") };
     let interval = paired.interval;
     let ink = interval.and_then(|(lower, upper)| {
         if upper < Difference::By(0) {
@@ -263,4 +290,24 @@ fn difference(paired: &Paired) -> Entry {
         Some(_) | None => String::new(),
     };
     Entry { value: text(median), beneath, ink }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn durations_use_readable_units() {
+        let millis = [0, 2_531, 599_000, 600_000, 3_114_000, 7_200_000, 8_990_000];
+        assert_eq!(
+            millis.map(SimDuration::from_millis).map(duration_text),
+            ["0 s", "2.53 s", "599 s", "10 min", "52 min", "2.0 h", "2.5 h"]
+        );
+    }
+
+    #[test]
+    fn differences_are_signed_unless_zero() {
+        let nanos = [-1_250_000_000, -1, 3_114_000_000_000];
+        assert_eq!(nanos.map(signed_duration_text), ["-1.25 s", "0 s", "+52 min"]);
+    }
 }

@@ -6,10 +6,10 @@
 
 use super::compare_choice::decision;
 use super::compare_overview::{Glance, Overview, UNNOTICED, levels, not_applicable, overviews};
-use super::compare_table::{Entry, Row, Table, tables};
+use super::compare_table::{Entry, Row, Table, duration_text, tables};
 use super::compare_weak::weak_points;
 use super::compare_year::years;
-use super::decimal::brief;
+use super::labels::display_label;
 use super::paint::{Ink, Paint, bar};
 use super::run_json::hex;
 use super::run_text::{Shown, plural};
@@ -17,6 +17,21 @@ use crate::campaign::layout::Layout;
 use crate::campaign::summary::{CellSummary, Summary};
 use crate::check::Checked;
 use crate::runner::Record;
+
+const OVERVIEW_LEGEND: &str = "\
+Median RTO (recovery time) for each service. Data loss, split brain (dual active, stale reads,
+divergence) and other findings appear below the RTO; n/m counts the runs affected, unless all were.
+> marks a lower bound. With fewer than 6 runs, ≤ marks the maximum and ? that only some recovered.
+";
+
+const DETAILS_LEGEND: &str = "
+RTO, RPO and split brain by disaster. The second line of a row gives 95 % confidence intervals and,
+under max RTO, the share of runs that may exceed it. \"RTO vs first\" is the median difference from
+the first design; it reads shorter, longer or unknown if one or both designs did not recover.
+";
+
+const LEVELS_LEGEND: &str =
+    "  6 is the highest. none: not recovered, full data loss unknown, or no valid injection.\n";
 
 /// Of GB/T 20988-2007.
 const HIGHEST_LEVEL: &str = "6";
@@ -35,42 +50,39 @@ pub fn compare(
     let (runs, root) = (summary.runs, summary.root);
     let last = (root + runs).saturating_sub(1);
     page.push_str(&match runs {
-        1 => format!("1 replication of each design, seed {root}\n"),
-        _ => format!("{runs} replications of each design, seeds {root} to {last}\n"),
+        1 => format!("1 run per design and disaster, seed {root}\n"),
+        _ => format!("{runs} runs per design and disaster, seeds {root} to {last}\n"),
     });
-    page.push_str(
-        "RTO of half of the runs, in seconds; beneath, what else went wrong, and in how many \
-         if not in all\n",
-    );
+    page.push_str(OVERVIEW_LEGEND);
     page.push_str(&weak_points(designs, paint));
     for overview in overviews(summary) {
         write_overview(&mut page, overview, UNNOTICED, paint);
     }
     for (nth, (why, disasters)) in not_applicable(summary).iter().enumerate() {
         let above = if nth == 0 { "\n" } else { "" };
-        page.push_str(&format!("{above}n/a: {why}: {}\n", disasters.join(", ")));
+        page.push_str(&format!("{above}n/a for {} ({why})\n", disasters.join(", ")));
     }
     let tables = tables(summary);
     if details || tables.len() <= TABLES_TOLD {
-        page.push_str("\nRTO in seconds, 95 % intervals beneath; beneath max, the share of runs ");
-        page.push_str("that may exceed it\n");
+        page.push_str(DETAILS_LEGEND);
         for table in tables {
             write_table(&mut page, &table, paint);
             write_phases(&mut page, summary, &table, paint);
         }
     } else {
-        let hint = "intervals, losses and where the time goes: --details, or the report";
+        let hint = "For RPO, confidence intervals and RTO phases, use --details or the report.";
         page.push_str(&format!("\n{}\n", paint.with(Ink::Faint, hint)));
     }
     page.push_str(&years(&summary.years, runs, paint));
     if let Some(levels) = levels(summary) {
         write_overview(&mut page, levels, HIGHEST_LEVEL, paint);
+        page.push_str(LEVELS_LEGEND);
     }
     page.push_str(&summary.decision.as_ref().map_or(String::new(), |one| decision(one, paint)));
     objectives(&mut page, summary, Shown { paint, details });
     verdicts(&mut page, summary, paint);
-    page.push_str(&paint.with(Ink::Faint, &format!("digest of digests {}", hex(digest))));
-    page.push_str(&format!("\nrepeat it: {reproduce}\n"));
+    page.push_str(&paint.with(Ink::Faint, &format!("combined digest {}", hex(digest))));
+    page.push_str(&format!("\nreproduce: {reproduce}\n"));
     page
 }
 
@@ -91,7 +103,8 @@ fn write_overview(page: &mut String, overview: Overview, calm: &str, paint: Pain
     page.push_str(&format!("\n{}\n", paint.with(Ink::Strong, &overview.title)));
     let names = overview.rows.iter().map(|(name, _)| width(name));
     let names = names.max().unwrap_or(0).max(width(overview.corner));
-    let headings: Vec<_> = overview.columns.iter().map(|name| broken(name)).collect();
+    let headings: Vec<_> =
+        overview.columns.iter().map(|name| wrap_heading(name, HEADING)).collect();
     let mut widths: Vec<usize> = headings
         .iter()
         .map(|lines| lines.iter().map(|line| width(line)).max().unwrap_or(0))
@@ -129,17 +142,18 @@ fn write_overview(page: &mut String, overview: Overview, calm: &str, paint: Pain
         }
     }
     for (nth, names) in quiet.chunks(QUIET_IN_A_LINE).enumerate() {
-        let said = if nth == 0 { format!("{calm} throughout:") } else { String::new() };
-        let line = format!("  {said:23} {}", names.join("  "));
+        let said = if nth == 0 { format!("{calm} in all columns:") } else { String::new() };
+        let line = format!("  {said:25} {}", names.join("  "));
         page.push_str(&format!("{}\n", paint.with(Ink::Faint, &line)));
     }
 }
 
-fn broken(name: &str) -> Vec<String> {
+/// Wraps a name at its hyphens.
+pub(super) fn wrap_heading(name: &str, columns: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     for part in name.split_inclusive('-') {
         match lines.last_mut() {
-            Some(line) if line.is_empty() || width(line) + width(part) <= HEADING => {
+            Some(line) if line.is_empty() || width(line) + width(part) <= columns => {
                 line.push_str(part);
             }
             Some(_) | None => lines.push(part.to_owned()),
@@ -181,7 +195,7 @@ fn write_table(page: &mut String, table: &Table, paint: Paint) {
     }
 }
 
-fn write_line<'a>(
+pub(super) fn write_line<'a>(
     page: &mut String,
     name: &str,
     cells: impl Iterator<Item = ((String, Option<Ink>), &'a usize)>,
@@ -215,10 +229,11 @@ fn write_phases(page: &mut String, summary: &Summary, table: &Table, paint: Pain
             .iter()
             .filter(|(_, span)| 0 < share(span.as_nanos()))
             .map(|(phase, span)| {
-                format!("{phase} {} {}", brief(*span), bar(span.as_nanos(), whole, 6))
+                let (phase, mean) = (display_label(phase), duration_text(*span));
+                format!("{phase} {mean} {}", bar(span.as_nanos(), whole, 6))
             })
             .collect();
-        let line = format!("  {name:names$}  mean phases: {}", told.join("  "));
+        let line = format!("  {name:names$}  mean RTO: {}", told.join("  "));
         page.push_str(&format!("{}\n", paint.with(Ink::Faint, line.trim_end())));
     }
 }
@@ -226,7 +241,7 @@ fn write_phases(page: &mut String, summary: &Summary, table: &Table, paint: Pain
 /// What is said of one objective in one cell: whether it is missed or only open, and why.
 type Said<'a> = (&'a CellSummary, bool, String);
 
-fn objectives(page: &mut String, summary: &Summary, Shown { paint, details }: Shown) {
+pub(super) fn objectives(page: &mut String, summary: &Summary, Shown { paint, details }: Shown) {
     let mut said: Vec<Said<'_>> = Vec::new();
     for cell in &summary.cells {
         said.extend(cell.missed.iter().map(|one| (cell, true, one.claim.clone())));
@@ -235,12 +250,12 @@ fn objectives(page: &mut String, summary: &Summary, Shown { paint, details }: Sh
     if said.is_empty() {
         return;
     }
-    page.push_str(&format!("\n{}\n", paint.with(Ink::Strong, "objectives")));
+    page.push_str(&format!("\n{}\n", paint.with(Ink::Strong, "Objectives")));
     if !details && TABLES_TOLD < said.len() {
         return objectives_by_design(page, &said, paint);
     }
     for (CellSummary { architecture, disaster, .. }, is_missed, why) in said {
-        let (ink, word) = if is_missed { (Ink::Bad, "missed") } else { (Ink::Doubt, "open") };
+        let (ink, word) = if is_missed { (Ink::Bad, "missed") } else { (Ink::Doubt, "undecided") };
         let text = paint.with(ink, &format!("{word}: {why}"));
         page.push_str(&format!("  {architecture} under {disaster}  {text}\n"));
     }
@@ -271,7 +286,7 @@ fn objectives_by_design(page: &mut String, said: &[Said<'_>], paint: Paint) {
             parts.push(paint.with(Ink::Bad, &format!("missed under {}", missed.join(", "))));
         }
         if !open.is_empty() {
-            let few = format!("not decided under {}", plural(open.len(), "disaster"));
+            let few = format!("undecided under {}", plural(open.len(), "disaster"));
             parts.push(paint.with(Ink::Doubt, &few));
         }
         page.push_str(&format!("    {design}: {}\n", parts.join("; ")));
@@ -282,9 +297,9 @@ fn verdicts(page: &mut String, summary: &Summary, paint: Paint) {
     let sum = |count: fn(&CellSummary) -> u64| summary.cells.iter().map(count).sum::<u64>();
     let (passed, violated) = (sum(|cell| cell.passed), sum(|cell| cell.violated));
     let inconclusive = sum(|cell| cell.inconclusive);
-    let why = if inconclusive == 0 { "" } else { " (too little was seen: of what is lost, say)" };
+    let why = if inconclusive == 0 { "" } else { " (for example, unverified writes)" };
     let text =
-        format!("{passed} runs passed, {violated} violated, {inconclusive} inconclusive{why}");
+        format!("Runs: {passed} passed, {violated} violated, {inconclusive} inconclusive{why}");
     let ink = match (violated, inconclusive) {
         (0, 0) => Ink::Good,
         (0, _) => Ink::Doubt,
@@ -293,8 +308,8 @@ fn verdicts(page: &mut String, summary: &Summary, paint: Paint) {
     page.push_str(&format!("\n{}\n", paint.with(ink, &text)));
     if let unharmed @ 1.. = sum(|cell| cell.unharmed) {
         let text = format!(
-            "in {unharmed} of them {}; where others of their pair tell more, those that nobody \
-             noticed are in no number",
+            "In {unharmed} of these runs, {}.\nSuch runs are excluded from the statistics if they \
+             had no outage and valid runs exist.",
             Record::UNHARMED
         );
         page.push_str(&format!("{}\n", paint.with(Ink::Doubt, &text)));

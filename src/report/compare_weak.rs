@@ -27,15 +27,16 @@ pub(super) fn weak_points(designs: &[(Layout, Checked)], paint: Paint) -> String
     if found.is_empty() {
         return String::new();
     }
-    let mut page = "\nlethal, and known before anything is run\n".to_string();
+    let mut page = "\nCritical configuration risks (from static checks)\n".to_string();
     for (finding, names) in found {
-        let whose = if names.len() == designs.len() { "all".into() } else { names.join(", ") };
+        let whose =
+            if names.len() == designs.len() { "all designs".into() } else { names.join(", ") };
         let title = paint.with(Ink::Bad, finding.rule.title);
         page.push_str(&format!("  {title}: {whose}\n"));
         if let (Some(wrote), Some(at)) = (&finding.wrote, &finding.at) {
             page.push_str(&format!("    {}:{}: {wrote}\n", at.file, at.line));
         }
     }
-    page.push_str("  `hadr check` says of each what will happen, and what to write instead\n");
+    page.push_str("  Run `hadr check` on a design for the consequences and suggested fixes.\n");
     page
 }

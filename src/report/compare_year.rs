@@ -34,10 +34,10 @@ pub(super) fn years(years: &[Year], runs: u64, paint: Paint) -> String {
     };
     let designs = widest(|year| &year.architecture, "design");
     let services = widest(|year| &year.service, "service");
-    let title = "a year, if each disaster strikes as often as its file says";
+    let title = "Annual availability at the assumed disaster frequencies (`every` in each file)";
     let head = format!(
-        "  {:designs$}  {:services$}  {:>11}  {:>19}  {:>14}",
-        "design", "service", "served", "away in a mean year", "in one of 20",
+        "  {:designs$}  {:services$}  {:>12}  {:>19}  {:>14}",
+        "design", "service", "availability", "mean downtime", "p95 downtime",
     );
     let mut page = format!("\n{}\n{}\n", paint.with(Ink::Strong, title), head.trim_end());
     for year in years {
@@ -48,11 +48,16 @@ pub(super) fn years(years: &[Year], runs: u64, paint: Paint) -> String {
         let bad = format!("{more}{}", told(year.away_in_a_bad_year));
         let mostly = match year.mostly.as_str() {
             "" => String::new(),
-            disaster => paint.with(Ink::Faint, &format!("  mostly {disaster}")),
+            disaster => paint.with(Ink::Faint, &format!("  mainly {disaster}")),
         };
         let (design, service) = (&year.architecture, &year.service);
-        page.push_str(&format!("  {design:designs$}  {service:services$}  {served:>11}  "));
+        page.push_str(&format!("  {design:designs$}  {service:services$}  {served:>12}  "));
         page.push_str(&format!("{away:>19}  {bad:>14}{mostly}\n"));
+    }
+    if years.iter().any(|year| year.at_least) {
+        page.push_str(
+            "  < and >: some runs did not recover; downtime after their end is not counted.\n",
+        );
     }
     page
 }

@@ -91,6 +91,7 @@ fn a_page_has_the_settings_that_matter_and_the_properties_that_break() {
 const PROBE: &str = r#"<script>
 const text = selector => document.querySelector(selector)?.textContent ?? '';
 const seen = { title: text('h1'), rows: document.querySelectorAll('#matrix tbody tr').length };
+seen.definitions = text('#head .definitions');
 seen.lacking = text('#matrix .lacking');
 const rows = table => [...document.querySelectorAll(`#choice ${table} tbody tr`)]
   .map(row => [...row.children].map(cell => cell.textContent));
@@ -131,11 +132,14 @@ fn the_page_of_a_comparison_answers_a_click_in_two_languages() {
     };
     let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
     the_choice_is_that_of(&summary, &seen);
-    says("title", "What each design costs");
-    says("lacking", "it has no namenode");
-    says("cell", "RTO, median");
+    says("title", "RTO, RPO and split brain");
+    for term in ["RTO (recovery time): ", "RPO (data loss): ", "Split brain: "] {
+        says("definitions", term);
+    }
+    says("lacking", "the design has no namenode");
+    says("cell", "Median RTO");
     says("command", "kill.toml --seed ");
-    says("pressed", "HDFS namespace, reads");
+    says("pressed", "HDFS metadata reads");
     says("language", "zh");
     assert!(seen["chinese"].as_array().expect("texts").iter().all(|text| {
         text.as_str().is_some_and(|text| text.chars().any(|letter| '一' <= letter))
@@ -206,13 +210,30 @@ fn it_opens_in_chinese_and_on_paper() {
 }
 
 #[test]
+fn only_cells_with_data_loss_show_an_rpo() {
+    const PROBE: &str = "<script>const before = $('matrix').textContent.includes('Max RPO');
+        const service = cells[0].services[state.service = 'hdfs-meta-write'];
+        [service.rpo.max.s, service.rpo_at_least] = [900, true];
+        render();
+        document.body.dataset.seen = [before, /Max RPO ≥.15.min/.test($('matrix').textContent)];
+        </script>";
+    let Some(browser) = browser() else {
+        eprintln!("skipped: no chromium or chrome on PATH");
+        return;
+    };
+    let folder = Folder::new();
+    let shown = opened(&browser, &(compared(&folder, &[]) + PROBE), &folder.path(""));
+    assert_eq!(between(&shown, "data-seen=\"", "\""), "false,true");
+}
+
+#[test]
 fn the_headline_promises_no_data_that_nobody_has_read_back() {
     const TELLS: &str = "<script>document.body.dataset.seen = $('head').textContent</script>";
     let Some(browser) = browser() else {
         eprintln!("skipped: no chromium or chrome on PATH, so nobody opened the page");
         return;
     };
-    for (service, said) in [("zk-write", "with all data"), ("zk-read", "No loss was seen, but")] {
+    for (service, said) in [("zk-write", "with no data loss"), ("zk-read", "were not verified")] {
         let folder = Folder::new();
         let design = format!(
             "topology.roles.zookeeper = 3\nworkload = [{{ service = '{service}', rate = '2/s' }}]\n\

@@ -276,6 +276,7 @@ function choice() {
   if (!decision) return;
   $('choice').replaceChildren(
     make('h2', say('choice')),
+    make('p', say('choice-basis'), 'faint'),
     ...advice().filter(Boolean),
     plot('broad', 860, 300),
     plot('narrow', 360, 300),

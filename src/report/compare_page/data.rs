@@ -19,6 +19,7 @@ use crate::report::compare_table::worst_grade;
 use crate::report::decimal::{ratio, seconds};
 use crate::report::run_page::{told, us};
 use crate::runner::record::{Record, TimelineLine, Weight};
+use crate::scenario::aliases::standard_name;
 
 /// A curve has no more steps than a screen can show.
 const STEPS_MAX: usize = 200;
@@ -150,7 +151,7 @@ fn story(record: &Record) -> Value {
     let lines: Vec<_> = record.timeline.iter().filter(matters).cloned().collect();
     let faults = record.faults.iter().filter(|fault| struck <= fault.at);
     let struck = faults.filter_map(|fault| {
-        let what = format!("{} {}", fault.kind, fault.target);
+        let what = format!("{} {}", standard_name("faults", &fault.kind), fault.target);
         Some(json!([us(fault.at?), fault.until.map(us), what]))
     });
     let outages = record.services.iter().map(|service| {

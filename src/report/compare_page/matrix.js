@@ -32,12 +32,14 @@ function flags(service) {
   const { noticed, censored, fitful, partial, runs, lost, rpo_censored, half_there_runs, rto } =
     service;
   const unseen = rto.p50 && rto.p50.s === 0;
+  const maxRpo = service.rpo.max?.s;
   return [
     unseen ? flag(noticed.events, noticed.of, say('noticed'), 'doubt') : null,
     flag(censored, runs, say('never-back')),
     flag(fitful, runs, say('fitful'), 'doubt'),
     flag(partial, runs, say('partial'), 'doubt'),
     flag(lost.events, lost.of, say('loses')),
+    maxRpo ? make('em', `${say('rpo')} ${orMore(maxRpo, service.rpo_at_least)}`, 'bad') : null,
     flag(rpo_censored, runs, say('out-of-reach')),
     flag(half_there_runs, runs, say('halves')),
   ];
@@ -47,10 +49,11 @@ function flags(service) {
 function flagsOfAll(cell) {
   const { passed, violated, inconclusive } = cell.verdicts;
   const unread = inconclusive <= cell.services[shownOf(cell)]?.rpo_censored; // said beside its RTO
+  const gradeLabel = grade => say('split-brain') + say('colon') + say('grade.' + grade);
   return [
     ...splits(cell, state.service).map(([, grade, share, , s, open]) =>
       grade > 1
-        ? flag(share.events, share.of, say('grade.' + grade))
+        ? flag(share.events, share.of, gradeLabel(grade))
         : flag(share.events, share.of, `${say('grade.1')} (${windowOf(s, open)})`, 'doubt'),
     ),
     cell.objectives_missed.length ? make('em', say('missed'), 'bad') : null,
@@ -124,9 +127,10 @@ function entry(cell, worstName, label) {
 function heading(design) {
   const { worst, so_bad, lasting, of } = standing(design);
   const count = (step, so_bad) =>
-    make('small', [make('i', '', 'is ' + step), say('at-worst', { so_bad, of })], '', {
-      title: say('severity.' + step),
-    });
+    make('small', [
+      make('i', '', 'is ' + step),
+      say('at-worst', { outcome: say('severity.' + step), so_bad, of }),
+    ]);
   const at = designs.indexOf(design);
   return make('th', [
     make('a', called(design), '', { href: `#d${at}`, title: design }),
@@ -175,6 +179,8 @@ function matrix() {
   );
   $('matrix').replaceChildren(
     switches(),
+    make('p', say('matrix-intro')),
+    make('p', key, 'key'),
     make(
       'div',
       make(
@@ -187,7 +193,6 @@ function matrix() {
       ),
       'wide',
     ),
-    make('p', key, 'key'),
     make('p', say('matrix-note'), 'faint'),
   );
 }

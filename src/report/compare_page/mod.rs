@@ -99,6 +99,7 @@ pub fn page(summary: &Summary, source: &Source<'_>, language: Language) -> Strin
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::report::labels::display_label;
     use std::collections::BTreeSet;
 
     fn texts() -> serde_json::Map<String, Value> {
@@ -120,6 +121,15 @@ mod tests {
                 places.map(str::to_string).collect::<BTreeSet<_>>()
             };
             assert_eq!(places(Language::English), places(Language::Chinese), "{key}");
+        }
+    }
+
+    #[test]
+    fn phase_names_match_the_text_reports() {
+        for (key, text) in texts() {
+            if let Some(phase) = key.strip_prefix("phase.") {
+                assert_eq!(text["en"], display_label(phase));
+            }
         }
     }
 

@@ -74,9 +74,12 @@ function head() {
   const print = make('button', say('print'), '', { type: 'button' });
   print.onclick = () => window.print();
   const { runs, seed } = data.summary;
+  const definition = term =>
+    make('span', [make('b', say('term.' + term)), say('colon'), say('short.' + term)]);
   $('head').replaceChildren(
     make('nav', [languages, print], 'switches'),
     make('h1', say(alone ? 'title-one' : 'title', { design: called(designs[0]) })),
+    make('p', ['rto', 'rpo', 'split'].map(definition), 'definitions'),
     answer(),
     make(
       'p',
@@ -126,7 +129,7 @@ function sure() {
 }
 
 function terms() {
-  const all = ['rto', 'never', 'rpo', 'split', 'interval', 'phase'];
+  const all = ['rto', 'never', 'partial', 'rpo', 'split', 'interval', 'phase'];
   $('terms').replaceChildren(
     make('h2', say('terms')),
     make(

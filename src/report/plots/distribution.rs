@@ -19,7 +19,7 @@ use super::{Line, Table};
 use crate::campaign::summary::{Quantile, Rto, ServiceSummary};
 use crate::engine::time::SimDuration;
 use crate::report::compare_overview::flags;
-use crate::report::decimal::brief;
+use crate::report::compare_table::rto_text;
 use crate::report::paint::Ink;
 use plotters::style::RGBColor;
 
@@ -56,7 +56,7 @@ pub(super) fn draw(table: &Table, lines: &[Line<'_>]) -> Option<String> {
         let title = format!("RTO of {} under {}", table.service, table.disaster);
         canvas.text((16, 24), &title, Lettering::new(17, DARK, Anchor::Left))?;
         let note =
-            "skyline: runs · dots below: p50, p95, p99 with 95 % intervals · logarithmic time";
+            "bars: number of runs · dots: p50, p95, p99 with 95 % confidence intervals · log scale";
         canvas.text((16, 45), note, Lettering::new(11, MIDDLE, Anchor::Left))?;
         for n in (0..lines.len()).step_by(2) {
             let top = TOP + ROW * i32::try_from(n).unwrap_or(0);
@@ -68,13 +68,13 @@ pub(super) fn draw(table: &Table, lines: &[Line<'_>]) -> Option<String> {
         }
         let below = Lettering::new(11, MIDDLE, Anchor::Middle);
         if unnoticed {
-            canvas.text((ZERO, bottom + 16), "not", below)?;
-            canvas.text((ZERO, bottom + 30), "noticed", below)?;
+            canvas.text((ZERO, bottom + 16), "no", below)?;
+            canvas.text((ZERO, bottom + 30), "outage", below)?;
         }
         if never {
             let bad = Lettering { colour: BAD, ..below };
-            canvas.text((NEVER, bottom + 16), "not back by", bad)?;
-            canvas.text((NEVER, bottom + 30), "the horizon", bad)?;
+            canvas.text((NEVER, bottom + 16), "not", bad)?;
+            canvas.text((NEVER, bottom + 30), "recovered", bad)?;
         }
         for ((line, n), colour) in lines.iter().zip(0..).zip(COLOURS.iter().cycle()) {
             row(canvas, line, (TOP + ROW * n, *colour), &scale)?;
@@ -89,7 +89,7 @@ fn row(canvas: &Canvas<'_>, line: &Line<'_>, place: (i32, RGBColor), scale: &Sca
     let base = top + 6 + SKYLINE;
     canvas.text((NAME, base - 12), &line.cell.architecture, name)?;
     let Some(service) = line.service else {
-        let why = line.cell.not_applicable.as_deref().unwrap_or("nothing was run");
+        let why = line.cell.not_applicable.as_deref().unwrap_or("not simulated");
         let text = format!("not applicable: {why}");
         let left = scale.ends().0;
         return canvas.text((left, base - 12), &text, Lettering::new(12, MIDDLE, Anchor::Left));
@@ -113,9 +113,8 @@ fn row(canvas: &Canvas<'_>, line: &Line<'_>, place: (i32, RGBColor), scale: &Sca
     let told = known.chain(rto.max.map(|max| (max, "max")));
     for ((rto, label), y) in told.zip((top + 14..).step_by(15)) {
         let value = match rto {
-            Rto::Lasted(SimDuration::ZERO) => "not noticed".to_owned(),
-            Rto::Lasted(span) => format!("{} s", brief(span)),
-            Rto::LongerThan(span) => format!("> {} s", brief(span)),
+            Rto::Lasted(SimDuration::ZERO) => "no outage".to_owned(),
+            Rto::Lasted(_) | Rto::LongerThan(_) => rto_text(rto),
         };
         canvas.text((TEXT, y), label, Lettering::new(11, MIDDLE, Anchor::Left))?;
         canvas.text((TEXT + 32, y), &value, Lettering::new(11, DARK, Anchor::Left))?;

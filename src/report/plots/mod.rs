@@ -168,7 +168,7 @@ mod tests {
         let says_so = |summary: &Summary| {
             let mut pictures = sweep(summary, &axes).into_iter();
             let (_, svg) = pictures.find(|(name, _)| name.starts_with("rpo-")).expect("a curve");
-            svg.contains("that or more")
+            svg.contains("lower bound")
         };
         assert!(!says_so(&summary));
         summary.cells[2].services[0].rpo_at_least = true;
@@ -184,14 +184,14 @@ mod tests {
             summary.cells = [1, 2].map(|at| summary.cells[at].clone()).into();
             let axes = [Axis { path: "a".into(), values: vec!["x".into(), "y".into()] }];
             let (_, svg) = sweep(&summary, &axes).remove(0);
-            ["\n0\n", "\n?\n", "no upper end", "p95"].into_iter().find(|text| svg.contains(text))
+            ["\n0\n", "\n?\n", "no upper bound", "p95"].into_iter().find(|text| svg.contains(text))
         };
         const NONE: Rto = Rto::Lasted(SimDuration::ZERO);
         const OPEN: Rto = Rto::LongerThan(SimDuration::from_secs(900));
         assert_eq!(with(0, sample::spare), None);
         assert_eq!(with(8, sample::spare), Some("\n?\n"));
         assert_eq!(with(8, |run| run.services[0].measure.rto = NONE), Some("\n0\n"));
-        assert_eq!(with(3, |run| run.services[0].measure.rto = OPEN), Some("no upper end"));
+        assert_eq!(with(3, |run| run.services[0].measure.rto = OPEN), Some("no upper bound"));
     }
 
     #[test]

@@ -10,7 +10,8 @@ use super::scale::Scale;
 use super::{Line, Table};
 use crate::campaign::summary::ServiceSummary;
 use crate::engine::time::SimDuration;
-use crate::report::decimal::brief;
+use crate::report::compare_table::duration_text;
+use crate::report::labels::display_label;
 use plotters::style::{RGBColor, WHITE};
 
 const WIDTH: u32 = 1_000;
@@ -34,7 +35,7 @@ pub(super) fn draw(table: &Table, lines: &[Line<'_>], names: &[&str]) -> Option<
     let height = u32::try_from(bottom + 30).ok()?;
     picture((WIDTH, height), |canvas| {
         let (service, disaster) = (&table.service, &table.disaster);
-        let title = format!("Where the mean RTO of {service} goes under {disaster}");
+        let title = format!("Mean RTO by phase: {service} under {disaster}");
         canvas.text((16, 24), &title, Lettering::new(17, DARK, Anchor::Left))?;
         legend(canvas, &keys)?;
         for (at, label) in scale.marks() {
@@ -90,7 +91,7 @@ fn keys<'a>(names: &[&'a str], is_here: impl Fn(&str) -> bool) -> Vec<Key<'a>> {
         let blends = [DARK, WHITE].into_iter().flat_map(|with| COLOURS.map(|one| blend(one, with)));
         let mut choices = [*own].into_iter().chain(COLOURS).chain(blends);
         let free = choices.find(|colour| keys.iter().all(|key| key.colour != *colour));
-        let width = 18 + 26 + 6 * i32::try_from(name.chars().count()).unwrap_or(0);
+        let width = 18 + 26 + 6 * i32::try_from(display_label(name).chars().count()).unwrap_or(0);
         if WIDTH.cast_signed() < at.0 + width {
             at = (16, at.1 + 20);
         }
@@ -113,7 +114,8 @@ pub(super) fn ink_on(ground: RGBColor) -> RGBColor {
 fn legend(canvas: &Canvas<'_>, keys: &[Key<'_>]) -> Drawn {
     for &Key { name, colour, at: (left, down) } in keys {
         canvas.fill((left, down + 44), (left + 12, down + 56), colour)?;
-        canvas.text((left + 18, down + 50), name, Lettering::new(12, DARK, Anchor::Left))?;
+        let label = display_label(name);
+        canvas.text((left + 18, down + 50), &label, Lettering::new(12, DARK, Anchor::Left))?;
     }
     Ok(())
 }
@@ -146,15 +148,15 @@ fn bars(
         if from + 44 < to {
             let middle = (i32::midpoint(from, to), top + 13);
             let letters = Lettering::new(11, ink_on(colour), Anchor::Middle);
-            canvas.text(middle, &brief(*span), letters)?;
+            canvas.text(middle, &duration_text(*span), letters)?;
         }
     }
     let end = (scale.place(reached) + 8, top + 13);
     let came_back = service.noticed.events.saturating_sub(service.censored);
     let text = if came_back < service.runs {
-        format!("{} s ({came_back} of {} runs)", brief(reached), service.runs)
+        format!("{} ({came_back} of {} runs)", duration_text(reached), service.runs)
     } else {
-        format!("{} s", brief(reached))
+        duration_text(reached)
     };
     canvas.text(end, &text, Lettering::new(12, DARK, Anchor::Left))
 }

@@ -12,8 +12,10 @@ use super::canvas::{
 };
 use crate::engine::time::SimTime;
 use crate::report::decimal::{rounded, thousandths};
+use crate::report::labels::display_label;
 use crate::runner::record::{Record, ServiceRecord};
 use crate::runner::trace::{Heard, Leg, Message, State, Trace};
+use crate::scenario::aliases::standard_name;
 
 const WIDTH: i32 = 1_210;
 const LEFT: i32 = 130;
@@ -124,8 +126,8 @@ impl Diagram<'_, '_> {
         let Record { scenario, seed, .. } = self.record;
         let title = format!("{scenario}, seed {seed}");
         self.canvas.text((16, 24), &title, Lettering::new(17, DARK, Anchor::Left))?;
-        let about = "one lane a process · bars: roles · black: the critical path · orange: late or \
-                     failed requests";
+        let about = "one row per process · bars: roles · black: critical path · orange: slow \
+                     requests · red: faults and failed requests";
         self.canvas.text((16, 46), about, Lettering::new(11, MIDDLE, Anchor::Left))?;
         for (lane, place) in self.rows.iter().zip(0..) {
             let top = self.top + ROW * place;
@@ -196,7 +198,7 @@ impl Diagram<'_, '_> {
             }
             self.canvas.line((ends.0, y), (ends.0, bottom), (BAD, 1))?;
             self.canvas.fill((ends.0, y - HALF), (ends.1.max(ends.0 + 2), y + HALF), BAD)?;
-            let text = format!("{} {}", fault.kind, fault.target);
+            let text = format!("{} {}", standard_name("faults", &fault.kind), fault.target);
             self.label(ends, y, &text, WHITE)?;
             if !fits(ends, &text) {
                 let right = ends.1 + 8 + text_width(&text, 11) < RIGHT;
@@ -212,7 +214,7 @@ impl Diagram<'_, '_> {
     fn violation(&self, bottom: i32) -> Drawn {
         let first = self.record.violations.iter().min_by_key(|one| one.at);
         let Some(first) = first else { return Ok(()) };
-        let mut text = format!("{} is violated at {} s", first.property, thousandths(first.at));
+        let mut text = format!("{} violated at {} s", first.property, thousandths(first.at));
         if self.overlaps(first.at, first.at) {
             text.push_str(" (dashed)");
             let x = self.x(first.at);
@@ -245,7 +247,7 @@ impl Diagram<'_, '_> {
         };
         let messages: Vec<_> = self.trace.messages.iter().filter(within).collect();
         if MESSAGES_MAX < messages.len() {
-            let text = format!("{} messages are not drawn: see --kind, --from", messages.len());
+            let text = format!("{} messages hidden; filter with --kind or --from", messages.len());
             return self.canvas.text((RIGHT, 46), &text, Lettering::new(11, MIDDLE, Anchor::Right));
         }
         for message in messages {
@@ -300,7 +302,7 @@ impl Diagram<'_, '_> {
             if ends.0 < ends.1 {
                 self.canvas.fill((ends.0, y - ROW / 2), (ends.1, y + ROW / 2), *colour)?;
             }
-            let text = format!("{} {} s", phase.name, rounded(phase.span));
+            let text = format!("{} {} s", display_label(&phase.name), rounded(phase.span));
             self.label(ends, y, &text, super::phases::ink_on(*colour))?;
         }
         let end = self.x(outage.onset + outage.rto.span());
@@ -346,7 +348,7 @@ mod tests {
         let (claim, evidence) = (String::new(), Vec::new());
         record.violations = vec![Violation { property: "a/b", at: at(30_001), claim, evidence }];
         let svg = draw(&record, &sample::trace(), (at(30_000), at(30_003))).expect("a picture");
-        for text in ["RTO &gt; 9.000 s", "a/b is violated at 30.001 s (dashed)", "30.0005 s"] {
+        for text in ["RTO &gt; 9.000 s", "a/b violated at 30.001 s (dashed)", "30.0005 s"] {
             assert!(svg.contains(text), "{text}");
         }
     }

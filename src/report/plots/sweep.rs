@@ -11,7 +11,7 @@ use super::scale::Scale;
 use crate::campaign::summary::{Quantile, Rpo, ServiceSummary};
 use crate::campaign::sweep::Axis;
 use crate::engine::time::SimDuration;
-use crate::report::decimal::brief;
+use crate::report::compare_table::duration_text;
 
 const WIDTH: u32 = 900;
 const LEFT: i32 = 90;
@@ -69,8 +69,8 @@ fn told(level: &Level) -> String {
     match (level.at, level.open) {
         (SimDuration::ZERO, false) => "0".to_owned(),
         (SimDuration::ZERO, true) => "≥ 0".to_owned(),
-        (span, false) => brief(span),
-        (span, true) => format!("> {}", brief(span)),
+        (span, false) => duration_text(span),
+        (span, true) => format!("> {}", duration_text(span)),
     }
 }
 
@@ -84,12 +84,12 @@ pub(super) fn curve(title: &str, axis: &Axis, points: &[Point]) -> Option<String
     let legend = [
         (true, "median (blue)"),
         (points.iter().any(|[_, p95]| p95.is_some()), " and p95 (orange)"),
-        (true, ", with 95 % intervals"),
-        (any(|level| level.open), " · ≥: that or more"),
-        (any(|level| level.unbounded), " · arrow: no upper end"),
+        (true, ", with 95 % confidence intervals"),
+        (any(|level| level.open), " · ≥: lower bound"),
+        (any(|level| level.unbounded), " · arrow: no upper bound"),
         (
             points.iter().any(|[median, _]| median.is_none()),
-            " · ?: not struck, or too few runs tell",
+            " · ?: fault not injected, or too few runs",
         ),
     ];
     let note: String = legend.iter().filter_map(|(is, text)| is.then_some(*text)).collect();
@@ -117,7 +117,7 @@ pub(super) fn failovers(axis: &Axis, points: &[Option<[usize; 3]>]) -> Option<St
     };
     picture((WIDTH, 450), |canvas| {
         let marks = (0..=top).step_by(step).map(|count| (y(count), count.to_string()));
-        frame(canvas, ["Failovers in a run", "the median, the fewest and the most"], axis, marks)?;
+        frame(canvas, ["Failovers per run", "median, minimum and maximum"], axis, marks)?;
         let mut last = None;
         for (point, at) in points.iter().zip(0..) {
             let here = point.map(|counts| counts.map(|count| (across(axis, at), y(count))));
@@ -200,8 +200,7 @@ pub(super) fn map(title: &str, axes: [&Axis; 2], points: &[Point]) -> Option<Str
     let height = u32::try_from(TOP + 20 + rows * CELL + 30).ok()?;
     picture((WIDTH, height), |canvas| {
         canvas.text((16, 24), title, Lettering::new(17, DARK, Anchor::Left))?;
-        let note =
-            format!("median in seconds · down: {} · across: {}", axes[0].name(), axes[1].name());
+        let note = format!("median · rows: {} · columns: {}", axes[0].name(), axes[1].name());
         canvas.text((16, 45), &note, Lettering::new(11, MIDDLE, Anchor::Left))?;
         for (value, at) in axes[1].values.iter().zip(0..) {
             let above = (left + at * width + width / 2, TOP + 8);

@@ -36,7 +36,7 @@ pub(super) fn draw(experiment: &Experiment) -> Option<String> {
     picture((WIDTH, height), |canvas| {
         canvas.text((16, 22), &experiment.name, Lettering::new(17, DARK, Anchor::Left))?;
         let note = format!(
-            "blue: {} simulated runs · orange: {} measured ones · seconds after the fault",
+            "blue: {} simulated runs · orange: {} runs on real software · time since the fault",
             experiment.simulated, experiment.measured
         );
         canvas.text((16, 43), &note, Lettering::new(11, MIDDLE, Anchor::Left))?;
@@ -58,9 +58,9 @@ pub(super) fn draw(experiment: &Experiment) -> Option<String> {
 fn objections(experiment: &Experiment) -> impl Iterator<Item = String> {
     let wrong = experiment.outcomes.iter().filter(|row| row.verdict == Match::Disagrees);
     let wrong = Vec::from_iter(wrong.map(|row| row.name.as_str())).join(", ");
-    let wrong = (!wrong.is_empty()).then(|| format!("disagrees in: {wrong}"));
+    let wrong = (!wrong.is_empty()).then(|| format!("outcomes that disagree: {wrong}"));
     let runs = experiment.unharmed;
-    wrong.into_iter().chain((0 < runs).then(|| format!("no timely fault in {runs} of the runs")))
+    wrong.into_iter().chain((0 < runs).then(|| format!("runs without a valid injection: {runs}")))
 }
 
 fn spans(of: &[Seen]) -> impl Iterator<Item = SimDuration> {
@@ -89,7 +89,7 @@ fn draw_row(canvas: &Canvas<'_>, row: &SpanRow, top: i32) -> Drawn {
     let p = if p < 0.001 { "p < 0.001".to_owned() } else { format!("p = {p:.3}") };
     canvas.text((TEXT, base + 6), &p, Lettering::new(11, MIDDLE, Anchor::Left))?;
     if let Some(watched) = row.watched {
-        let text = format!("watched for {} s", watched.as_millis() / 1_000);
+        let text = format!("observed for {} s", watched.as_millis() / 1_000);
         canvas.text((TEXT, base + 22), &text, Lettering::new(11, MIDDLE, Anchor::Left))?;
     }
 
@@ -120,7 +120,7 @@ fn draw_row(canvas: &Canvas<'_>, row: &SpanRow, top: i32) -> Drawn {
     for (sample, colour, y) in counts {
         let count = never(sample);
         if 0 < count {
-            let text = format!("{count} never");
+            let text = format!("never: {count}");
             canvas.text((NEVER, base + y), &text, Lettering::new(11, colour, Anchor::Middle))?;
         }
     }

@@ -11,9 +11,11 @@ use serde_json::{Value, json};
 
 use crate::engine::time::{SimDuration, SimTime};
 use crate::report::decimal::moment;
+use crate::report::labels::display_label;
 use crate::report::{run_json, run_text};
 use crate::runner::record::{Record, ServiceRecord, TimelineLine, Weight};
 use crate::runner::trace::{Heard, Message, Request, State, Trace};
+use crate::scenario::aliases::standard_name;
 
 /// A page holds so many messages, some 3 MB; of a longer run those around the faults.
 const MESSAGES_MAX: usize = 250_000;
@@ -34,6 +36,8 @@ pub(super) fn data(record: &Record, trace: &Trace) -> Value {
     let kept_to = kept.last().filter(|_| !whole).map_or(record.ended_at, |last| last.sent);
     json!({
         "run": run_json::run(record),
+        "labels": phase_labels(record),
+        "fault_kinds": fault_kinds(record),
         "harm": BTreeMap::from_iter(record.services.iter().map(|one| (&one.name, harm(one)))),
         "story": told(&record.timeline),
         "led_to": told(&record.led_to),
@@ -57,9 +61,23 @@ pub(super) fn data(record: &Record, trace: &Trace) -> Value {
         "messages_from_s": moment(kept_from),
         "messages_to_s": moment(kept_to),
         "paths": trace.paths.iter().map(|path| path.iter().map(|leg| {
-            json!([leg.from_lane, leg.lane, us(leg.from), us(leg.to), leg.label])
+            json!([leg.from_lane, leg.lane, us(leg.from), us(leg.to), display_label(&leg.label)])
         }).collect::<Vec<_>>()).collect::<Vec<_>>(),
     })
+}
+
+/// Maps the identifier of each phase and critical-path part to its display label.
+fn phase_labels(record: &Record) -> BTreeMap<&str, String> {
+    let phases = record.services.iter().flat_map(|service| &service.phases);
+    let names =
+        phases.flat_map(|phase| phase.parts.iter().map(|(part, _)| part).chain([&phase.name]));
+    names.map(|name| (name.as_str(), display_label(name))).collect()
+}
+
+/// Maps each fault kind, as spelled in JSON, to its standard name.
+fn fault_kinds(record: &Record) -> BTreeMap<&str, &str> {
+    let kinds = record.faults.iter().map(|fault| fault.kind.as_str());
+    kinds.map(|kind| (kind, standard_name("faults", kind))).collect()
 }
 
 /// What is worse than a service's RTO says, in the words of the text.
@@ -140,4 +158,18 @@ fn packed_requests(requests: &[Request]) -> Vec<u64> {
         before = made;
     }
     packed
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runner::sample;
+
+    #[test]
+    fn labels_accompany_unchanged_identifiers() {
+        let data = data(&sample::record(), &sample::trace());
+        assert_eq!(data["run"]["faults"][1]["kind"], "cut");
+        assert_eq!(data["fault_kinds"]["cut"], "network-partition");
+        assert_eq!(data["labels"]["lock"], "lock acquisition");
+    }
 }

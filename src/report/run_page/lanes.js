@@ -113,7 +113,7 @@ function drawSpells(pen, box, label) {
   for (const [lane, from, to, state, resource] of data.spells) {
     if (!row.has(lane) || to / 1e6 < view.from || view.to < from / 1e6) continue;
     const about =
-      `${data.lanes[lane].name} ${state}${resource ? ' of ' + resource : ''}\n` +
+      `${data.lanes[lane].name} ${state}${resource ? ' for ' + resource : ''}\n` +
       `${seconds(from / 1e6)} to ${seconds(to / 1e6)}`;
     const area = box(from / 1e6, to / 1e6, laneY(lane), BAR, about);
     if (!area) continue;
@@ -142,14 +142,14 @@ function hatch(pen, ink) {
 function drawFaults(pen, x, box, label, stroke, height) {
   faults.forEach((fault, n) => {
     const until = fault.until_s ?? END;
-    const text = `${fault.kind} ${fault.target}`;
+    const text = `${data.fault_kinds[fault.kind]} ${fault.target}`;
     const about =
       `${text}\nat ${seconds(fault.at_s)}, ` +
       (fault.until_s === null || END < fault.until_s
         ? 'not healed when the run ended'
         : fault.until_s > fault.at_s
           ? `healed after ${span(fault.until_s - fault.at_s)}`
-          : 'an act');
+          : 'instantaneous');
     const y = AXIS + n * ROW + ROW / 2;
     if (until < view.from || view.to < fault.at_s) {
       // beyond the window: where to look for it
@@ -186,7 +186,7 @@ function drawFaults(pen, x, box, label, stroke, height) {
   });
 }
 
-const HEARD = ['served in time', 'served late', 'failed', 'no answer'];
+const HEARD = ['succeeded', 'succeeded (slow)', 'failed', 'no response'];
 
 // A request lies in the page as five numbers: since the one before, duration, client, service, end.
 const requests = [];
@@ -203,7 +203,7 @@ function drawRequests(pen, x, box, stroke) {
     const y = laneY(lane);
     const about =
       `${data.lanes[lane].name}: ${services[service][0]}\n` +
-      `${HEARD[heard]} after ${span(to - from)}, asked at ${seconds(from)}`;
+      `${HEARD[heard]} after ${span(to - from)}, sent at ${seconds(from)}`;
     const area = box(from, to, y, heard ? 7 : 5, about);
     if (!area) continue;
     pen.fillStyle = colour(heard ? (heard === 1 ? 'late' : 'fault') : 'good');
@@ -257,7 +257,7 @@ function messagesShown() {
   const count = messages.filter(wanted).length;
   const left =
     data.messages_from_s > 0 || data.messages_to_s < END
-      ? `; kept from ${seconds(data.messages_from_s, 0)} to ${seconds(data.messages_to_s, 0)}`
+      ? `; messages are included only from ${seconds(data.messages_from_s, 0)} to ${seconds(data.messages_to_s, 0)}`
       : '';
   return ` · ${count} messages` + (count > MESSAGES_DRAWN ? ', zoom in to see them' : '') + left;
 }
@@ -298,7 +298,7 @@ function drawMessages(x, stroke) {
         colour('fault'),
         1.5,
       );
-      near([x0, y0], [x0 + 5, stub], names + '\nnever read');
+      near([x0, y0], [x0 + 5, stub], names + '\nnot received');
       continue;
     }
     const x1 = x(read),
@@ -318,7 +318,7 @@ function drawMessages(x, stroke) {
       ]),
       colour('message'),
     );
-    near([x0, y0], [x1, y1], `${names}, ${span(read - sent)} on the way`);
+    near([x0, y0], [x1, y1], `${names}, ${span(read - sent)} in transit`);
   }
 }
 
@@ -357,17 +357,17 @@ function drawServices(pen, box, label) {
   services.forEach(([name, service], n) => {
     const y = bandY(n);
     pen.fillStyle = colour('faint');
-    if (!service.noticed) pen.fillText('nobody noticed', GUTTER + 5, y);
+    if (!service.noticed) pen.fillText('no outage', GUTTER + 5, y);
     for (const outage of service.outages) {
       const about =
-        `${name} is bad from ${seconds(outage.from_s)} to ${seconds(outage.to_s)}` +
-        (outage.censored ? '; not seen to be over' : '');
+        `${name} outage from ${seconds(outage.from_s)} to ${seconds(outage.to_s)}` +
+        (outage.censored ? '; not recovered' : '');
       const area = box(outage.onset_s, outage.to_s, y, ROW, about);
       if (!area) continue;
       pen.fillStyle = hatch(pen, colour('fault'));
       pen.fillRect(...area);
       if (!outage.censored) continue;
-      const text = 'not back when the run ended';
+      const text = 'not recovered by the end of the run';
       pen.fillStyle = colour('ground');
       pen.fillRect(area[0] + 2, y - 7, Math.min(pen.measureText(text).width + 6, area[2]), 14);
       label(area, text, colour('ink'));
@@ -379,10 +379,10 @@ function drawServices(pen, box, label) {
     let from = worst?.onset_s;
     for (const phase of service.phases) {
       const about =
-        `${phase.name}: ${span(phase.s)}\n` +
+        `${data.labels[phase.name]}: ${span(phase.s)}\n` +
         phase.parts
           .slice(0, 5)
-          .map(part => `${part.name} ${span(part.s)}`)
+          .map(part => `${data.labels[part.name]} ${span(part.s)}`)
           .join('\n');
       const area = box(from, from + phase.s, y, ROW, about);
       from += phase.s;
@@ -391,7 +391,7 @@ function drawServices(pen, box, label) {
       pen.fillRect(...area);
       label(
         area,
-        `${phase.name} ${span(phase.s)}`,
+        `${data.labels[phase.name]} ${span(phase.s)}`,
         ['#e69f00', '#56b4e9', '#f0e442', '#cc79a7'].includes(phaseColour(phase.name))
           ? '#111'
           : '#fff',
@@ -409,7 +409,7 @@ function drawSplits(pen, box, label) {
         const [first, last] = [Math.max(begun, from) / 1e6, Math.min(ended, to) / 1e6];
         if (last <= first) continue;
         const text = `${data.lanes[lane].name} and ${data.lanes[other].name} are both ${state}`;
-        const about = `${text} of ${resource}\n${seconds(first)} to ${seconds(last)}`;
+        const about = `${text} for ${resource}\n${seconds(first)} to ${seconds(last)}`;
         const area = box(first, last, bandY(services.length + n), ROW, about);
         if (!area) continue;
         pen.fillStyle = colour('fault');

@@ -9,7 +9,7 @@ function make(tag, content, kind) {
 }
 
 function head() {
-  const lineage = run.lineage.length ? ` · lineage ${run.lineage.join('/')}` : '';
+  const lineage = run.lineage.length ? ` · fork lineage ${run.lineage.join('/')}` : '';
   $('head').append(
     make('h1', run.scenario),
     make(
@@ -17,13 +17,13 @@ function head() {
       [
         make('span', run.verdict, 'verdict ' + run.verdict),
         ` · seed ${run.seed}${lineage} · ${seconds(END)} simulated · ${run.events} events` +
-          ` · history ${run.history_digest}`,
+          ` · history digest ${run.history_digest}`,
       ],
       'faint',
     ),
     ...violations(),
-    ...run.gaps.map(gap => make('div', `not seen: ${gap}`, 'inconclusive')),
-    make('div', make('code', run.reproduce)),
+    ...run.gaps.map(gap => make('div', `incomplete: ${gap}`, 'inconclusive')),
+    make('div', ['reproduce: ', make('code', run.reproduce)]),
   );
 }
 
@@ -45,37 +45,37 @@ function measures() {
   for (const [name, service] of services) {
     const lasted = service.outages.map(one => (one.censored ? END : one.to_s) - one.onset_s);
     const rto = !service.noticed
-      ? 'nobody noticed'
+      ? 'no outage'
       : service.rto_censored
-        ? `longer than ${seconds(Math.max(...lasted))}`
+        ? `not recovered after ${seconds(Math.max(...lasted))}`
         : seconds(service.rto_s);
     const rows = service.phases.map(phase => {
       const swatch = make('i', '');
       swatch.style.background = phaseColour(phase.name);
       const main = phase.parts[0];
       return make('tr', [
-        make('td', [swatch, phase.name]),
+        make('td', [swatch, data.labels[phase.name]]),
         make('td', seconds(phase.s)),
-        make('td', main && phase.s > 0.02 * service.rto_s ? main.name : '', 'faint'),
+        make('td', main && phase.s > 0.02 * service.rto_s ? data.labels[main.name] : '', 'faint'),
       ]);
     });
     const lost = service.rpo_censored
-      ? 'losses not known'
+      ? 'RPO unknown (writes not verified)'
       : service.rpo_s === null
         ? null
-        : 'nothing lost';
+        : 'no data loss (RPO 0)';
     const long = service.noticed && !service.rto_censored && service.rto_s >= 120;
     const all = service.acked + service.failed + service.unknown;
     const said = [
       `${all} requests`,
       `${service.failed} failed`,
-      `${service.unknown} of unknown outcome`,
-      service.half_there ? `${service.half_there} half there` : null,
+      `${service.unknown} with unknown outcome`,
+      service.half_there ? `${service.half_there} partially written` : null,
       service.lost_acked ? null : lost,
     ];
     $('measures').append(
       make('article', [
-        make('h2', `RTO of ${name}`),
+        make('h2', `Recovery time (RTO): ${name}`),
         make('div', [rto, long ? make('span', minutes(service.rto_s), 'faint') : null], 'large'),
         make('div', said.filter(part => part).join(', '), 'faint'),
         ...data.harm[name].map(text => make('div', text, 'violated')),
@@ -83,15 +83,15 @@ function measures() {
       ]),
     );
   }
-  const words = ['', 'dual belief', 'stale reads', 'divergence'];
+  const words = ['', 'dual active', 'stale reads', 'divergence'];
   for (const [resource, found] of splits) {
     $('measures').append(
       make('article', [
-        make('h2', `Split brain of ${resource}`),
+        make('h2', `Split brain: ${resource}`),
         make('div', words[found.grade], 'large ' + (found.grade > 1 ? 'violated' : '')),
         make(
           'div',
-          `from ${seconds(found.first_at_s)}; dual belief for ` +
+          `began at ${seconds(found.first_at_s)}; dual active for ` +
             `${found.dual_belief_censored ? '> ' : ''}${seconds(found.dual_belief_s)}, ` +
             `${found.stale_reads} stale reads, ${found.conflicting_writes} conflicting writes`,
           'faint',
@@ -155,14 +155,14 @@ function story() {
   all.onchange = () => fill(all.checked);
   fill(false);
   $('story').append(
-    make('h2', 'What happened'),
-    make('label', [all, ' every line'], 'faint'),
+    make('h2', 'Timeline'),
+    make('label', [all, ' Show all events'], 'faint'),
     make('table', body),
   );
   if (data.led_to.length)
     $('story').append(
-      make('h2', 'What led to the first violation'),
-      make('div', 'without what happens every day', 'faint'),
+      make('h2', 'Events leading to the first violation'),
+      make('div', 'Routine events are omitted.', 'faint'),
       make('table', make('tbody', told(data.led_to))),
     );
 }
