@@ -40,41 +40,43 @@ const ONLY: &str = "hadr.client.namenode";
 const NO_PROVIDER: Rule = Rule {
     id: "clients/no-proxy-provider",
     severity: Severity::Lethal,
-    title: "clients cannot find the nameservice",
-    because: "without a proxy provider a client takes the nameservice's id for the name of a host, \
-              which does not exist (NameNodeProxiesClient)",
+    title: "clients cannot resolve the nameservice",
+    because: "without a failover proxy provider, a client treats the nameservice ID as a host \
+              name, which does not resolve (NameNodeProxiesClient)",
 };
 const ONE_NAMENODE: Rule = Rule {
     id: "clients/one-namenode",
     severity: Severity::Warning,
-    title: "clients are told of one NameNode only",
-    because: "a path without a nameservice goes to fs.defaultFS; a host there is one NameNode, \
-              whichever is active",
+    title: "fs.defaultFS points to a single NameNode",
+    because: "unqualified paths use fs.defaultFS; if it names a host, clients contact that \
+              NameNode even when it is not active",
 };
 const IMPATIENT: Rule = Rule {
     id: "clients/impatient",
     severity: Severity::Warning,
-    title: "clients give up before a failover ends",
-    because: "a call fails after so many failovers, with a doubling pause between them",
+    title: "clients give up before failover completes",
+    because: "a call fails after dfs.client.failover.max.attempts attempts, with exponential \
+              backoff between them",
 };
 const STAYING: Rule = Rule {
     id: "clients/stay-with-the-dead",
     severity: Severity::Warning,
-    title: "clients wait for a dead NameNode instead of failing over",
-    because: "this policy is for a NameNode without a standby, and holds for the connects of every \
-              proxy all the same (NameNodeProxiesClient; seen on 3.4.1, docs/FINDINGS.md)",
+    title: "clients retry a dead NameNode instead of failing over",
+    because: "dfs.client.retry.policy.enabled is meant for non-HA clusters, but also applies when \
+              an HA proxy connects (NameNodeProxiesClient; observed on Hadoop 3.4.1)",
 };
 const UNALIGNED: Rule = Rule {
     id: "clients/stale-observer",
     severity: Severity::Warning,
-    title: "an observer answers reads out of an old state",
-    because: "without the state context no answer tells a transaction, so an observer waits for \
-              none and refuses no client (GlobalStateIdContext; seen on 3.4.1, docs/FINDINGS.md)",
+    title: "an Observer NameNode serves stale reads",
+    because: "without the state context, responses carry no transaction ID, so an observer \
+              neither waits to catch up nor rejects the read (GlobalStateIdContext; observed on \
+              Hadoop 3.4.1)",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "clients",
-    about: "whether clients find the active NameNode, and how long they look",
+    about: "how HDFS clients find the active NameNode and how long they retry",
     rules: &[&NO_PROVIDER, &ONE_NAMENODE, &IMPATIENT, &STAYING, &UNALIGNED],
     find,
 };
@@ -111,8 +113,8 @@ fn staying(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let reads = design.reads(namenode, "dfs.client.retry.policy.enabled");
     let finding = Finding::about(&STAYING, design.written(&reads)).says(
         format!(
-            "When a NameNode's process is dead, a client may call it for some {} s before it \
-             tries the other one.",
+            "If a NameNode process dies, a client may retry it for about {} s before trying \
+             another NameNode.",
             seconds(span)
         ),
         format!("{} = false", design.name_of(&reads)),
@@ -141,9 +143,9 @@ fn unaligned(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> 
         None => Finding::missing(&UNALIGNED, design.first_of(&[PROVIDER, "namenode"])),
     };
     let finding = finding.says(
-        "A client of an observer may miss what was acknowledged, its own writes too, and no \
-         call fails.",
-        format!("{STATE_CONTEXT} = true, on every NameNode"),
+        "A client that reads from an observer may miss acknowledged writes, including its own, \
+         and gets no error.",
+        format!("{STATE_CONTEXT} = true\n(Set this on every NameNode.)"),
     );
     if service.observers.is_empty() {
         return Some(finding);
@@ -170,12 +172,13 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
     {
         let finding = Finding::about(&NO_PROVIDER, Some(said));
         if said.value.starts_with("org.apache.hadoop.yarn.") {
-            let consequence = "This class is YARN's: every client with this file fails with \
-                               \"Couldn't create proxy provider\".";
+            let consequence = "This class belongs to YARN. Every HDFS client that uses this file \
+                               fails with \"Couldn't create proxy provider\".";
             return Some(finding.says(consequence, format!("{key} = {PACKAGE}.{CONFIGURED}")));
         }
         if let Some(meant) = class_meant(&said.value) {
-            let consequence = "Hadoop has no such class: every client with this file fails.";
+            let consequence = "Hadoop has no such class, so every client that uses this file \
+                               fails.";
             let class = format!("{PACKAGE}.{meant}");
             let finding = mended(finding, consequence, "ClassNotFoundException", class)?;
             // A scenario finds any class with a package: one without stands for this one.
@@ -187,8 +190,8 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
             class if class.ends_with("Provider") => format!("{PACKAGE}.{class}"),
             _ => format!("{PACKAGE}.{CONFIGURED}"),
         };
-        let consequence =
-            "Without its package no class is found: every client with this file fails.";
+        let consequence = "The class name has no package and cannot be loaded, so every client \
+                           that uses this file fails.";
         return mended(finding, consequence, "ClassNotFoundException", class);
     }
     let name = service.name.unwrap_or_default();
@@ -199,7 +202,10 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
     let other = design.all_of(PROVIDER).find(|said| !services.contains(&named(said)));
     let (finding, why) = match other {
         Some(other) => {
-            let why = format!("This is for \"{}\", the nameservice is \"{name}\"", named(other));
+            let why = format!(
+                "This provider is for \"{}\", but the nameservice is \"{name}\"",
+                named(other)
+            );
             (Finding::about(&NO_PROVIDER, Some(other)), why)
         }
         None => {
@@ -211,7 +217,8 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
         }
     };
     let consequence = format!(
-        "{why}: every client of {name} with this file fails with UnknownHostException: {name}."
+        "{why}. Every client of {name} that uses this file fails with UnknownHostException: \
+         {name}."
     );
     mended(finding, &consequence, "UnknownHostException", format!("{PACKAGE}.{CONFIGURED}"))
 }
@@ -250,8 +257,8 @@ fn misspelt(design: &Design<'_>) -> Option<Finding> {
         .or(first.map(String::as_str))?;
     Some(Finding::about(&NO_PROVIDER, Some(said)).says(
         format!(
-            "There is no nameservice \"{name}\": unless a host has that name, every path without a \
-             nameservice before it fails with UnknownHostException: {name}."
+            "Nameservice \"{name}\" is not defined. Unless a host has that name, access to any \
+             unqualified path fails with UnknownHostException: {name}."
         ),
         format!("{DEFAULT_FS} = hdfs://{near}"),
     ))
@@ -270,7 +277,8 @@ fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Fin
     let name = service.name.unwrap_or_default();
     let finding = Finding::about(&ONE_NAMENODE, Some(said)).says(
         format!(
-            "While {} is not active, every path without \"hdfs://{name}\" before it fails.",
+            "While {} is not active, access to any path without the prefix \"hdfs://{name}\" \
+             fails.",
             namenode.name
         ),
         format!("{DEFAULT_FS} = hdfs://{name}"),
@@ -280,7 +288,7 @@ fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Fin
         return Some(finding);
     }
     let killed = [fault("kill", &namenode.name, "10s", "60s")];
-    let injury = format!("{} is killed, and is back as a standby a minute later", namenode.name);
+    let injury = format!("{} is killed and restarts as a standby a minute later", namenode.name);
     let drill = Drill::new(&injury, Load::Writers(service.name), &killed, Shows::Outage);
     let drill = drill.set(hadoop(ONLY, &namenode.name));
     Some(finding.shown_by(drill.advice(vec![hadoop(ONLY, "")])))
@@ -316,11 +324,12 @@ pub(super) fn impatient(design: &Design<'_>, service: &Nameservice<'_>) -> Optio
     if reads.stock || failover <= patience || !outlives_a_host(design, service) {
         return None;
     }
-    let whose = if design.origin == Origin::Client { " of stock servers" } else { "" };
+    let whose =
+        if design.origin == Origin::Client { " (assuming default server settings)" } else { "" };
     let finding = Finding::about(&IMPATIENT, design.written(&reads)).says(
         format!(
-            "When the active NameNode's host is lost, the other one{whose} serves after some {} s. \
-             A new client gives up after some {} s, and its job fails.",
+            "If the active NameNode's host fails, failover takes about {} s{whose}. A new client \
+             gives up after about {} s, and its job fails.",
             seconds(failover),
             seconds(patience)
         ),

@@ -15,28 +15,28 @@ use crate::engine::time::SimDuration;
 const ONE_RACK: Rule = Rule {
     id: "data/racks-unknown",
     severity: Severity::Warning,
-    title: "nobody tells the NameNodes which rack a DataNode is in",
-    because: "without net.topology.script.file.name all DataNodes are in /default-rack, and any \
-              three of them may get the copies of a block",
+    title: "rack awareness is not configured",
+    because: "without net.topology.script.file.name all DataNodes are in /default-rack, so all \
+              replicas of a block may be placed in one physical rack",
 };
 const UNSYNCED: Rule = Rule {
     id: "data/blocks-in-memory",
     severity: Severity::Note,
-    title: "a power cut takes the newest blocks",
-    because: "a DataNode acknowledges what its kernel has in memory; Linux writes that to the disk \
-              half a minute later, unless dfs.datanode.synconclose asks for it at once",
+    title: "a power failure loses recently written blocks",
+    because: "unless dfs.datanode.synconclose is set, a DataNode acknowledges data that is only \
+              in the page cache; Linux flushes it about 30 s later",
 };
 const SILENT: Rule = Rule {
     id: "data/silent-datanode",
     severity: Severity::Note,
-    title: "one silent DataNode holds writers up for a quarter of an hour",
-    because: "the NameNode goes on giving it to writers until it is dead (630 s, and up to 305 s \
-              more), and each new file waits for dfs.client.socket-timeout",
+    title: "an unreachable DataNode delays writes for up to 15 minutes",
+    because: "the NameNode assigns the DataNode to write pipelines until it is marked dead (630 \
+              s, plus up to 305 s), and each affected file waits for dfs.client.socket-timeout",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "data",
-    about: "whether blocks outlive a rack, a power cut, a silent DataNode",
+    about: "HDFS blocks after a rack, power or DataNode failure",
     rules: &[&ONE_RACK, &UNSYNCED, &SILENT],
     find,
 };
@@ -68,8 +68,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         let drill = Drill::from_rack(&injury, load, &gone, Shows::Lost);
         let drill = drill.set("run.warm_up=\"5m\"".to_string());
         let finding = Finding::about(&ONE_RACK, design.written(&script)).says(
-            "A rack that loses its switch or its power takes some files along: all copies of a \
-             block may be in it.",
+            "All replicas of a block may be in one rack. If that rack loses its switch or power, \
+             some files become unreadable.",
             format!("{SCRIPT} = /etc/hadoop/conf/topology.sh"),
         );
         let advice = vec![format!("config.core.{SCRIPT}=\"/etc/hadoop/conf/topology.sh\"")];
@@ -82,9 +82,9 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         let drill = Drill::new("all DataNodes lose power, twice", files, &cuts, Shows::Lost);
         let drill = drill.set("run.horizon=\"10m\"".to_string());
         let finding = Finding::about(&UNSYNCED, design.written(&syncs)).says(
-            "When all DataNodes lose power together, files of the last half minute are gone \
-             although they were closed.",
-            format!("{SYNCS} = true, where a site has one supply of power"),
+            "If all DataNodes lose power at once, files written in the last 30 s are lost, even \
+             if they were closed.",
+            format!("{SYNCS} = true\n(Recommended if the site has a single power supply.)"),
         );
         found.push(finding.shown_by(drill.advice(vec![hadoop(SYNCS, "true")])));
     }
@@ -92,18 +92,18 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     if let Some(span) = patience.span.filter(|span| PATIENCE_MAX < *span && avoids.text == "false")
     {
         let silent = [fault("silence", "busiest-datanode", "10s", "never")];
-        let injury = "a DataNode's host falls silent";
+        let injury = "a DataNode's host is isolated";
         let drill = Drill::new(injury, files, &silent, Shows::SomeWait);
         let waits = match span {
-            SimDuration::MAX => "without a limit".to_string(),
-            _ => format!("{} s or more each", seconds(span)),
+            SimDuration::MAX => "indefinitely".to_string(),
+            _ => format!("for {} s or more", seconds(span)),
         };
         let finding = Finding::about(&SILENT, design.written(&patience)).says(
             format!(
-                "When a DataNode's host is lost without a word, a share of all new files waits \
-                 {waits}, for ten to fifteen minutes."
+                "If a DataNode's host becomes unreachable, it is still chosen for new files for \
+                 10 to 15 minutes. Each affected write blocks {waits}."
             ),
-            format!("{TIMEOUT} = 10000, {AVOIDS} = true"),
+            format!("{TIMEOUT} = 10000\n{AVOIDS} = true"),
         );
         let advice = vec![hadoop(TIMEOUT, "10000"), hadoop(AVOIDS, "true")];
         found.push(finding.shown_by(drill.advice(advice)));

@@ -87,12 +87,12 @@ impl<'a> Design<'a> {
     /// What it is, in a line.
     pub fn summary(&self) -> String {
         if self.origin == Origin::Client {
-            return "a client's configuration: nothing is known of the servers".to_string();
+            return "client configuration only: server settings were not checked".to_string();
         }
         let roles = [
             ("namenode", "NameNode"),
             ("journalnode", "JournalNode"),
-            ("filer", "filer"),
+            ("filer", "NFS server"),
             ("zookeeper", "ZooKeeper server"),
             ("zkfc", "failover controller"),
             ("metastore", "Metastore"),

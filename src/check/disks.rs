@@ -19,61 +19,62 @@ use crate::scenario::{Said, directories};
 const NO_SYNC: Rule = Rule {
     id: "disks/zookeeper-without-sync",
     severity: Severity::Lethal,
-    title: "ZooKeeper acknowledges what is not on a disk",
-    because: "with forceSync=no a transaction is acknowledged out of the page cache (C08)",
+    title: "ZooKeeper acknowledges writes without fsync",
+    because: "with forceSync=no, a transaction is acknowledged while it is only in the page cache",
 };
 const TRUST_EMPTY: Rule = Rule {
     id: "disks/zookeeper-trusts-empty",
     severity: Severity::Warning,
-    title: "a ZooKeeper server that lost its snapshots is believed",
-    because: "the switch is for one upgrade; left on, a server with a log and no snapshot starts \
-              and votes (C09)",
+    title: "ZooKeeper starts even if its snapshots are missing",
+    because: "snapshot.trust.empty is meant for a single upgrade; if it stays on, a server with a \
+              transaction log but no snapshot starts and votes",
 };
 const TEMPORARY: Rule = Rule {
     id: "disks/temporary-directory",
     severity: Severity::Warning,
-    title: "data that must last lie below /tmp, or in memory",
-    because: "/tmp is emptied by a reboot, or by a job that removes old files; Hadoop's stock \
-              directories lie there (C08)",
+    title: "persistent data is stored in a temporary directory",
+    because: "a reboot or clean-up job can empty /tmp and in-memory file systems; Hadoop's \
+              default directories are under /tmp",
 };
 const DIRECTORY: Rule = Rule {
     id: "disks/shared-directory",
     severity: Severity::Warning,
-    title: "shared edits in a directory",
-    because: "the path must be the same mount on every NameNode's host, and nothing checks that it \
-              is; the filer behind it is one more thing to fail",
+    title: "shared edits use a directory instead of JournalNodes",
+    because: "Hadoop does not check that the path is the same mount on every NameNode host, and \
+              the NFS server is another component that can fail",
 };
 const ONE_REPLICA: Rule = Rule {
     id: "disks/one-replica",
     severity: Severity::Warning,
-    title: "one copy of each block",
-    because: "a block lies on one disk of one DataNode, and there is nothing to copy it from again",
+    title: "the HDFS replication factor is 1",
+    because: "each block is stored on one disk of one DataNode and cannot be re-replicated if \
+              that disk fails",
 };
 const FEW_EDITS: Rule = Rule {
     id: "disks/few-edits-kept",
     severity: Severity::Warning,
-    title: "edits are removed before a third NameNode has read them",
-    because: "a checkpoint purges all but dfs.namenode.num.extra.edits.retained; who was down \
-              meanwhile finds a gap and ends itself (C13)",
+    title: "edits may be purged before a third NameNode reads them",
+    because: "a checkpoint keeps only dfs.namenode.num.extra.edits.retained older edits; a \
+              NameNode that was down finds a gap in the log and exits",
 };
 pub(super) const FEW_DIRECTORIES: Rule = Rule {
     id: "disks/too-few-directories",
     severity: Severity::Lethal,
-    title: "more directories of edits must work than there are",
+    title: "there are fewer edits directories than the minimum",
     because: "the shared journal and required directories do not count towards \
               dfs.namenode.edits.dir.minimum (NameNodeResourcePolicy)",
 };
 pub(super) const NO_QUEUE: Rule = Rule {
     id: "disks/no-queue-for-journals",
     severity: Severity::Warning,
-    title: "a JournalNode that is one batch behind is dropped",
-    because: "the limit is counted in bytes of 32 bits: 2,048 to 4,096 MiB come to 0 or less \
-              (IPCLoggerChannel)",
+    title: "the JournalNode queue limit is effectively zero",
+    because: "the limit is converted to bytes in a 32-bit integer, so 2,048 to 4,096 MiB overflow \
+              to 0 or less (IPCLoggerChannel)",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "disks",
-    about: "whether what was acknowledged survives a power loss or a reboot",
+    about: "durability of acknowledged writes after a power failure or reboot",
     rules: &[
         &NO_SYNC,
         &TRUST_EMPTY,
@@ -119,9 +120,10 @@ fn no_sync(design: &Design<'_>) -> Option<Finding> {
     let injury = "all ZooKeeper servers lose power";
     let drill = Drill::new(injury, Load::Ensemble, &lost, Shows::Forgotten);
     let finding = Finding::about(&NO_SYNC, design.written(&reads)).says(
-        "When most servers lose power together, what they acknowledged last is gone: locks, \
-         breadcrumbs, whatever else you keep there.",
-        "forceSync = yes, and a disk of its own for dataLogDir, to which its log files move first",
+        "If a majority of servers lose power at once, the latest acknowledged writes are lost, \
+         including locks, failover breadcrumbs and application data.",
+        "forceSync = yes\n(Also put dataLogDir on a dedicated disk. Move the existing transaction \
+         logs there first.)",
     );
     Some(finding.shown_by(drill.advice(vec![zookeeper("forceSync", "yes")])))
 }
@@ -131,9 +133,9 @@ fn trust_empty(design: &Design<'_>) -> Option<Finding> {
     let mut said = design.said.iter().filter(is_on);
     let said = said.find(|said| said.name == TRUST)?;
     let finding = Finding::about(&TRUST_EMPTY, Some(said)).says(
-        "A server whose snapshots were lost comes back with a part of the data and votes with it; \
-         with a second one lost, that part wins.",
-        format!("{} = false, once every server has written a snapshot", said.name),
+        "A server that loses its snapshots restarts with incomplete data and still votes. If a \
+         second server is lost, the incomplete data becomes the ensemble's state.",
+        format!("{} = false\n(Change this after every server has written a snapshot.)", said.name),
     );
     Some(Finding { drill: snapshots_lost(design), ..finding })
 }
@@ -163,15 +165,16 @@ fn no_queue(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
         return None;
     }
     let finding = Finding::about(&NO_QUEUE, design.written(&reads)).says(
-        "A JournalNode that is late for a moment beside a majority gets no edits until the log is \
-         rolled. So soon there is none to spare, and writes depend on each of the others.",
+        "A JournalNode that falls briefly behind the quorum receives no edits until the next log \
+         roll. The quorum soon has no redundancy, and writes depend on every remaining \
+         JournalNode.",
         format!("{} = 10", design.name_of(&reads)),
     );
     // Any of them may have been dropped before.
     let turns = service.journals.iter().zip((10..).step_by(10));
     let faults =
         Vec::from_iter(turns.map(|(one, at)| fault("pause", &one.name, &format!("{at}s"), "3s")));
-    let injury = "one JournalNode after the other pauses for 3 s";
+    let injury = "each JournalNode in turn pauses for 3 s";
     let shows = Shows::Silence(SimDuration::from_secs(2));
     let drill = Drill::new(injury, Load::Writers(service.name), &faults, shows);
     let drill = drill.advice(vec![hadoop(&reads.name, "10")]);
@@ -193,7 +196,10 @@ fn few_directories(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Fin
         return None;
     }
     let finding = Finding::about(&FEW_DIRECTORIES, design.written(&least)).says(
-        format!("Of those that count there are {optional}: whoever becomes active ends itself."),
+        format!(
+            "The number of directories that count towards the minimum is only {optional}, so any \
+             NameNode that becomes active exits."
+        ),
         format!("{} = 1", design.name_of(&least)),
     );
     let drill = Drill::new("all daemons start", Load::Writers(service.name), &[], Shows::Outage);
@@ -220,8 +226,8 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
     let written = |key: &str| design.all_of(key).find(|said| lost(&said.value));
     let empty = |who: &str| {
         format!(
-            "{who} that reboots may come back empty. After a power cut that is all of them. Stop \
-             one at a time, and move what lies there."
+            "{who} that reboots may lose its data, and a power failure affects all of them at \
+             once. Stop them one at a time and move the data to a persistent directory."
         )
     };
     let about = |said: &Said, who: &str, other: &str| {
@@ -238,7 +244,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
             return None;
         }
         let places = ["dfs.namenode.shared.edits.dir", "hadoop.tmp.dir", "fs.defaultFS"];
-        let why = format!("{key} is not set, and stock is {}. {}", resolved(stock), empty(who));
+        let why = format!("{key} is not set and defaults to {}. {}", resolved(stock), empty(who));
         Some(
             Finding::missing(&TEMPORARY, design.first_of(&places))
                 .says(why, format!("{key} = {other}")),
@@ -249,7 +255,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let stock = "/tmp/hadoop/dfs/journalnode";
         let finding = directory(JOURNALS, stock, ("A JournalNode", "/data/journal"));
         let wiped = [fault("disk-wipe", "journalnode", "10s", "30s")];
-        let injury = "all JournalNodes reboot and find the directory empty";
+        let injury = "all JournalNodes reboot with empty data directories";
         let drill = Drill::new(injury, Load::Writers(service.name), &wiped, Shows::Outage);
         found.extend(finding.map(|finding| finding.shown_by(drill)));
     }
@@ -257,7 +263,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let stock = "${hadoop.tmp.dir}/dfs/name";
         let finding = directory(IMAGES, stock, ("A NameNode", "/data/1/nn,/data/2/nn"));
         let wiped = [fault("disk-wipe", "namenode", "10s", "30s")];
-        let injury = "all NameNodes reboot and find the directory empty";
+        let injury = "all NameNodes reboot with empty data directories";
         let drill = Drill::new(injury, Load::Writers(service.name), &wiped, Shows::Outage);
         // In a scenario a single one finds its image elsewhere.
         let alone = service.namenodes.len() == 1;
@@ -265,7 +271,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
     }
     if let Some(said) = written("dataDir").or_else(|| written("dataLogDir")) {
         let lost = [fault("disk-wipe", "zookeeper", "10s", "20s")];
-        let injury = "all ZooKeeper servers reboot and find the directory empty";
+        let injury = "all ZooKeeper servers reboot with empty data directories";
         let drill = Drill::new(injury, Load::Ensemble, &lost, Shows::Forgotten);
         let finding = about(said, "A ZooKeeper server", "/var/lib/zookeeper");
         found.push(finding.shown_by(drill));
@@ -278,10 +284,10 @@ fn shared_directory(design: &Design<'_>) -> Option<Finding> {
     let mut said = design.all_of("dfs.namenode.shared.edits.dir");
     let said = said.find(|said| !said.value.contains("://") || said.value.starts_with("file:"))?;
     let finding = Finding::about(&DIRECTORY, Some(said)).says(
-        "If this is a directory on each host's own disk, the standby never sees an edit, and a \
-         failover loses everything since its last bootstrap. Here it is taken for one mount. With \
-         JournalNodes no NameNode starts before `hdfs namenode -initializeSharedEdits` has filled \
-         them.",
+        "hadr assumes that this is a shared mount. If it is a local directory on each host, the \
+         standby never receives edits, and a failover loses all changes since its last bootstrap. \
+         When moving to JournalNodes, run `hdfs namenode -initializeSharedEdits` before starting \
+         the NameNodes.",
         format!("{} = qjournal://jn1:8485;jn2:8485;jn3:8485/ns", said.name),
     );
     let services = design.namespaces();
@@ -290,7 +296,7 @@ fn shared_directory(design: &Design<'_>) -> Option<Finding> {
         return Some(finding);
     };
     let lost = [fault("power-loss", &filer.name, "10s", "never")];
-    let injury = "the filer behind the mount loses power";
+    let injury = "the NFS server loses power";
     // Not `Outage`: a repeated call that finds its own unsynced edit is answered.
     let shows = Shows::Trouble(SimDuration::from_secs(280));
     Some(finding.shown_by(Drill::new(injury, Load::Writers(service), &lost, shows)))
@@ -300,7 +306,7 @@ fn one_replica(design: &Design<'_>) -> Option<Finding> {
     const KEY: &str = "dfs.replication";
     let said = design.all_of(KEY).find(|said| said.key == KEY && said.value == "1")?;
     let finding = Finding::about(&ONE_REPLICA, Some(said)).says(
-        "Each disk that fails takes files along, however many NameNodes there are.",
+        "Any DataNode disk failure loses files. NameNode HA does not protect against this.",
         "dfs.replication = 3",
     );
     let Some(files) = design.namespaces().first().map(|one| Load::Files(one.name)) else {
@@ -323,14 +329,14 @@ fn few_edits(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> 
     }
     let finding = Finding::about(&FEW_EDITS, design.written(&reads)).says(
         format!(
-            "A NameNode that was down for longer than {retained} edits cannot start again until \
-             somebody runs `hdfs namenode -bootstrapStandby`."
+            "A NameNode that misses more than {retained} edits while it is down cannot restart \
+             until an operator runs `hdfs namenode -bootstrapStandby`."
         ),
         format!("{RETAINED} = 1000000"),
     );
     let last = &all.last()?.name;
     let down = [fault("kill", last, "10s", "600s")];
-    let injury = format!("{last} is down for ten minutes of frequent checkpoints");
+    let injury = format!("{last} is down for 10 minutes while checkpoints run frequently");
     let drill = Drill::new(&injury, Load::Writers(service.name), &down, Shows::Exit);
     let drill = drill
         .set("run.horizon=\"20m\"".to_string())

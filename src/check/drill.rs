@@ -352,14 +352,14 @@ impl Drill {
             Shows::SomeWait => {
                 let waits = found.is_some_and(|one| matches!(one.measure.rto, Rto::LongerThan(_)));
                 let what = match waits {
-                    true => "some clients wait until the run ends",
-                    false => "every client is served again",
+                    true => "some clients have not recovered by the end of the run",
+                    false => "all clients recover",
                 };
                 (waits, what.to_string())
             }
             Shows::Silence(least) => {
                 let gap = found.and_then(|one| one.measure.ack_gap).unwrap_or_default();
-                (least <= gap, format!("nobody is served for {} s", seconds(gap)))
+                (least <= gap, format!("no request succeeds for {} s", seconds(gap)))
             }
             Shows::Trouble(least) => {
                 let (span, more) = match found.map(|one| one.measure.rto) {
@@ -377,63 +377,66 @@ impl Drill {
             Shows::Failover | Shows::NoFailover => {
                 let ours = |resource: &str| self.of.as_ref().is_none_or(|of| of == resource);
                 let moved = record.failovers.iter().find(|moved| ours(&moved.resource));
-                let what = moved.map_or("nobody is replaced".to_string(), |moved| {
-                    format!("{} is replaced by {}", moved.from, moved.to)
+                let what = moved.map_or("no failover occurs".to_string(), |moved| {
+                    format!("{} fails over to {}", moved.from, moved.to)
                 });
                 (moved.is_some() == (self.shows == Shows::Failover), what)
             }
             Shows::Exit => {
                 let exit = record.exits.first();
-                let what = exit.map_or("nobody ends itself".to_string(), |exit| {
-                    format!("{} ends itself", exit.process)
+                let what = exit.map_or("no process exits".to_string(), |exit| {
+                    format!("{} exits", exit.process)
                 });
                 (exit.is_some(), what)
             }
             Shows::StaleReads => {
                 let reads = record.split_brain.iter().map(|one| one.found.stale_reads).sum();
-                let (one, many) = ("read is answered", "reads are answered");
-                (0 < reads, counted(reads, one, many) + " by a NameNode that was deposed")
+                let (one, many) = ("stale read is served", "stale reads are served");
+                (0 < reads, counted(reads, one, many) + " by the old active NameNode")
             }
             Shows::MissedWrites => {
                 let seen =
                     record.violations.iter().any(|one| one.property == "service/linearizable");
                 let who = if seen { "a new client" } else { "no new client" };
-                (seen, format!("{who} misses what another one has written"))
+                (seen, format!("{who} misses another client's acknowledged write"))
             }
             Shows::TwoWriters => {
                 let writes = record.split_brain.iter().map(|one| one.found.conflicting_writes);
                 let writes = writes.sum();
-                let (one, many) = ("write is acknowledged", "writes are acknowledged");
-                (0 < writes, counted(writes, one, many) + " by two NameNodes at once, and lost")
+                let (one, many) = ("acknowledged write is lost", "acknowledged writes are lost");
+                (0 < writes, counted(writes, one, many) + " to split brain")
             }
             Shows::TwoPrimaries => dual_belief(
                 record,
-                ("one server at a time accepts writes", "two servers accept writes"),
+                ("only one server accepts writes at a time", "two servers accept writes"),
             ),
             Shows::Forgotten => {
                 let promises = ["log/committed-survives", "audit/acked-writes-survive"];
                 let forgot = |property: &str| promises.contains(&property);
                 let seen = record.violations.iter().any(|broken| forgot(broken.property));
-                let what = if seen { "is gone" } else { "is all there" };
-                (seen, format!("what was acknowledged before {what}"))
+                let what = if seen { "acknowledged writes are lost" } else { "no data loss" };
+                (seen, what.to_string())
             }
             Shows::Lost => {
                 let lost = found.and_then(|one| one.measure.loss.as_ref());
                 let lost = lost.map_or(0, |loss| loss.lost_ops);
-                (0 < lost, counted(lost, "file is gone", "files are gone"))
+                (0 < lost, counted(lost, "file is lost", "files are lost"))
             }
             Shows::Behind(least) => {
                 let edits = edits_lacked(record);
-                (least <= edits, format!("the next active has {edits} edits to read first"))
+                (
+                    least <= edits,
+                    format!("the standby must replay {edits} edits before it becomes active"),
+                )
             }
             Shows::TwoActives => dual_belief(
                 record,
-                ("one NameNode at a time is active", "two NameNodes are active"),
+                ("only one NameNode is active at a time", "two NameNodes are active"),
             ),
             Shows::Diverged => {
                 let seen = record.violations.iter().any(|one| one.property == "state/converges");
                 let who = if seen { "a server" } else { "no server" };
-                (seen, format!("{who} takes part with other data than the rest"))
+                (seen, format!("{who} diverges from the rest of the ensemble"))
             }
             Shows::TwoLeaders => two_leaders(record),
             Shows::Adrift(least) => adrift(record, least),
@@ -451,11 +454,11 @@ fn outage(service: Option<&ServiceRecord>) -> (bool, String) {
     };
     match measure.rto {
         Rto::LongerThan(span) if measure.rto_first.is_none() => {
-            (true, format!("nobody is served for the {} s until the run ends", seconds(span)))
+            (true, format!("not recovered after {} s, when the run ends", seconds(span)))
         }
         Rto::LongerThan(_) | Rto::Lasted(_) => {
             let gap = measure.ack_gap.unwrap_or_default();
-            (false, format!("service is back after {} s", seconds(gap)))
+            (false, format!("recovered after {} s", seconds(gap)))
         }
     }
 }
@@ -473,8 +476,11 @@ fn dual_belief(record: &Record, (one, two): (&str, &str)) -> (bool, String) {
 fn two_leaders(record: &Record) -> (bool, String) {
     let is_split = record.violations.iter().any(|one| one.property.starts_with("log/"));
     match is_split {
-        true => dual_belief(record, ("one server at a time leads", "two servers lead and commit")),
-        false => (false, "one server at a time commits".to_string()),
+        true => dual_belief(
+            record,
+            ("there is only one leader at a time", "two leaders commit transactions"),
+        ),
+        false => (false, "only one server commits at a time".to_string()),
     }
 }
 
@@ -482,20 +488,23 @@ fn two_leaders(record: &Record) -> (bool, String) {
 fn adrift(record: &Record, least: SimDuration) -> (bool, String) {
     let lines = &record.timeline;
     let losses =
-        lines.iter().enumerate().filter(|(_, line)| line.what.starts_with("cannot know who"));
+        lines.iter().enumerate().filter(|(_, line)| line.what.starts_with("entered neutral mode"));
     let spans = losses.filter_map(|(at, lost)| {
         let mut later =
             lines[at..].iter().filter(|line| lost.at < line.at && line.what != lost.what);
         Some(later.find(|line| line.who == lost.who)?.at.since(lost.at))
     });
     let longest = spans.max().unwrap_or_default();
-    (least <= longest, format!("it is without a server for up to {} s", seconds(longest)))
+    (
+        least <= longest,
+        format!("the failover controller is disconnected for up to {} s", seconds(longest)),
+    )
 }
 
 fn thrown(record: &Record, exception: &str) -> (bool, String) {
     match record.exits.iter().find(|exit| exit.reason.starts_with(exception)) {
-        Some(exit) => (true, format!("{} ends with {exception}", exit.process)),
-        None => (false, format!("nobody ends with {exception}")),
+        Some(exit) => (true, format!("{} exits with {exception}", exit.process)),
+        None => (false, format!("no process exits with {exception}")),
     }
 }
 
@@ -505,7 +514,10 @@ fn dead_kept(record: &Record, least: SimDuration) -> (bool, String) {
     match (at("lvs/up").next(), at("lvs/down").next_back()) {
         (Some(up), Some(down)) if up.at <= down.at => {
             let span = down.at.since(up.at);
-            (least <= span, format!("it stays in the director's table for {} s", seconds(span)))
+            (
+                least <= span,
+                format!("LVS keeps routing to the dead Metastore for {} s", seconds(span)),
+            )
         }
         _ => (false, "nothing was measured".to_string()),
     }
@@ -513,10 +525,10 @@ fn dead_kept(record: &Record, least: SimDuration) -> (bool, String) {
 
 /// From the beginning of the first fencing to the next promotion.
 fn fencing(record: &Record, least: SimDuration) -> (bool, String) {
-    let begun = record.timeline.iter().find(|line| line.what.starts_with("begins to fence"));
-    let Some(begun) = begun else { return (false, "nobody is fenced".to_string()) };
+    let begun = record.timeline.iter().find(|line| line.what.starts_with("started fencing"));
+    let Some(begun) = begun else { return (false, "no fencing occurs".to_string()) };
     let mut later = record.timeline.iter().filter(|line| begun.at <= line.at);
-    let ended = later.find(|line| line.what.starts_with("begins its transition to active"));
+    let ended = later.find(|line| line.what.starts_with("started transition to active"));
     let (end, more) = ended.map_or((record.ended_at, ", until the run ends"), |line| (line.at, ""));
     let span = end.since(begun.at);
     (least <= span, format!("fencing takes {} s{more}", seconds(span)))
@@ -524,24 +536,28 @@ fn fencing(record: &Record, least: SimDuration) -> (bool, String) {
 
 /// From the first image that anybody saves until the active NameNode has one.
 fn image_late(record: &Record, least: SimDuration) -> (bool, String) {
-    let mut saved = record.timeline.iter().filter(|line| line.what.starts_with("has an image"));
-    let Some(first) = saved.next() else { return (false, "no checkpoint is made".to_string()) };
+    let mut saved = record.timeline.iter().filter(|line| line.what.starts_with("saved an fsimage"));
+    let Some(first) = saved.next() else { return (false, "no checkpoint is created".to_string()) };
     let taken = saved.find(|line| record.active_at_end.contains(&line.who));
     let (end, more) = taken.map_or((record.ended_at, ", until the run ends"), |line| (line.at, ""));
     let span = end.since(first.at.min(end));
-    (least <= span, format!("the active NameNode lacks the image for {} s{more}", seconds(span)))
+    (least <= span, format!("the active NameNode waits {} s for the fsimage{more}", seconds(span)))
 }
 
 fn no_effect(is_same: bool, service: Option<&ServiceRecord>) -> (bool, String) {
-    let run = if is_same { "the very run of the value that counts" } else { "another run" };
+    let run = if is_same {
+        "the setting has no effect on the run"
+    } else {
+        "the setting changes the run"
+    };
     (is_same, format!("{run}; {}", outage(service).1))
 }
 
 /// As the timeline tells of the promotion that lacked most: other nameservices have theirs.
 fn edits_lacked(record: &Record) -> u64 {
     let told = record.timeline.iter().filter_map(|line| {
-        let edits = line.what.strip_prefix("has applied the ")?;
-        edits.strip_suffix(" edits that it lacked")?.parse().ok()
+        let edits = line.what.strip_prefix("caught up on ")?;
+        edits.strip_suffix(" edits")?.parse().ok()
     });
     told.max().unwrap_or(0)
 }

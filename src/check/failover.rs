@@ -24,61 +24,62 @@ const NOT_IN_SAFEMODE: &str = "dfs.ha.nn.not-become-active-in-safemode";
 const MANUAL: Rule = Rule {
     id: "failover/manual",
     severity: Severity::Warning,
-    title: "nobody replaces a dead NameNode",
-    because: "without automatic failover NameNodes start as standbys and stay what they are until \
-              somebody runs `hdfs haadmin`",
+    title: "automatic failover is disabled",
+    because: "without automatic failover, NameNodes start as standbys and change state only when \
+              an operator runs `hdfs haadmin`",
 };
 const ALONE: Rule = Rule {
     id: "failover/one-namenode",
     severity: Severity::Warning,
-    title: "one NameNode, and none to replace it",
-    because: "a Secondary NameNode writes checkpoints; it serves nobody",
+    title: "the NameNode has no standby",
+    because: "only a standby can take over; a Secondary NameNode writes checkpoints but does not \
+              serve clients",
 };
 const QUORUM_UNREADABLE: Rule = Rule {
     id: "failover/zookeeper-unreachable",
     severity: Severity::Lethal,
-    title: "the controllers cannot read their list of ZooKeeper servers",
-    because: "the list is parted by commas; anything else becomes part of a host's name, and a \
-              controller that does not connect at its start ends itself",
+    title: "ha.zookeeper.quorum is missing or malformed",
+    because: "the list must be comma-separated; any other separator becomes part of a host name, \
+              and a failover controller exits if it cannot connect at start-up",
 };
 const STRANGERS: Rule = Rule {
     id: "failover/zookeeper-strangers",
     severity: Severity::Warning,
-    title: "the controllers call servers that zoo.cfg does not know",
-    because: "a client tries the hosts of its list in random order and waits for each that does \
-              not answer",
+    title: "ha.zookeeper.quorum lists hosts that are not in zoo.cfg",
+    because: "a ZooKeeper client tries the listed hosts in random order and waits for a timeout \
+              on each unreachable one",
 };
 const LEFT_OUT: Rule = Rule {
     id: "failover/zookeeper-left-out",
     severity: Severity::Warning,
-    title: "the controllers know too few of the ZooKeeper servers",
-    because: "a client calls the hosts of its list, and learns of no others from them \
-              (StaticHostProvider)",
+    title: "ha.zookeeper.quorum lists too few servers",
+    because: "a ZooKeeper client connects only to the listed hosts and does not discover other \
+              servers (StaticHostProvider)",
 };
 pub(super) const TWO_LOCKS: Rule = Rule {
     id: "failover/two-locks",
     severity: Severity::Lethal,
-    title: "the controllers of one nameservice do not ask for the same lock",
-    because: "each reads ha.zookeeper.parent-znode with the suffix of its own NameNode \
-              (DFSZKFailoverController.create)",
+    title: "the failover controllers of a nameservice use different locks",
+    because: "each failover controller reads ha.zookeeper.parent-znode with its own NameNode's \
+              suffix (DFSZKFailoverController.create)",
 };
 pub(super) const ALL_OBSERVE: Rule = Rule {
     id: "failover/observers-only",
     severity: Severity::Lethal,
     title: "every NameNode starts as an observer",
-    because: "the controller of an observer stays out of the election (ZKFailoverController)",
+    because: "an observer's failover controller does not join the election (ZKFailoverController)",
 };
 const SAFEMODE: Rule = Rule {
     id: "failover/waits-for-safe-mode",
     severity: Severity::Warning,
-    title: "no NameNode becomes active in safe mode",
-    because: "in safe mode monitorHealth fails and the controllers stay out of the election; \
-              after a start of the whole cluster every NameNode is in safe mode (C10)",
+    title: "NameNodes cannot become active in safe mode",
+    because: "with this setting, monitorHealth fails in safe mode and the failover controller \
+              does not join the election; after a full restart every NameNode is in safe mode",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "failover",
-    about: "whether somebody decides who is active",
+    about: "election of the active NameNode",
     rules: &[
         &MANUAL,
         &ALONE,
@@ -116,8 +117,8 @@ fn all_observe(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
     }
     let reads = design.reads(service.namenodes[0], "dfs.namenode.observer.enabled");
     let finding = Finding::about(&ALL_OBSERVE, design.written(&reads)).says(
-        "None becomes active, and nobody writes.",
-        format!("{} = false, on two of them at least", design.name_of(&reads)),
+        "No NameNode becomes active, so all writes fail.",
+        format!("{} = false\n(Set this on at least two NameNodes.)", design.name_of(&reads)),
     );
     let drill = Drill::new("all daemons start", Load::Writers(service.name), &[], Shows::Outage);
     let drill = drill.advice(vec![hadoop(&reads.name, "false")]);
@@ -133,7 +134,8 @@ fn two_locks(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> 
     parents.retain(|own| own.text.trim_end_matches('/') != common.trim_end_matches('/'));
     let instead = parents.iter().map(|own| format!("{} = {common}", design.name_of(own)));
     let finding = Finding::about(&TWO_LOCKS, design.written(parents.first()?)).says(
-        "Each wins an election of its own and makes its NameNode active; none fences the other.",
+        "Each failover controller wins a separate election and makes its NameNode active without \
+         fencing the other (split brain).",
         Vec::from_iter(instead).join("\n"),
     );
     // Journals let the later one in, and the earlier one ends itself.
@@ -192,9 +194,10 @@ fn alone(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let load = Load::Writers(service.name);
     let drill = Drill::new("the NameNode is killed", load, &killed, Shows::Outage);
     let finding = Finding::missing(&ALONE, place).says(
-        "While the NameNode is down nobody reads or writes. If its disks are lost, so is what was \
-         written since the last copy of its image.",
-        "two NameNodes, three JournalNodes and three ZooKeeper servers, with automatic failover",
+        "While the NameNode is down, all reads and writes fail. If its disks are lost, all \
+         changes since the last copy of the fsimage are lost too.",
+        "Run two NameNodes, three JournalNodes and three ZooKeeper servers, and enable automatic \
+         failover.",
     );
     Some(finding.shown_by(drill))
 }
@@ -211,7 +214,7 @@ fn manual(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     };
     let first = &service.namenodes[0].name;
     let faults = [fault("kill", first, "40s", "never")];
-    let injury = "an operator makes the first NameNode active, and it is killed";
+    let injury = "the first NameNode is made active manually and then killed";
     let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Outage);
     let drill = drill.set(hadoop(&reads.name, "false"));
     let mut lines = vec![format!("{} = true", design.name_of(&reads))];
@@ -226,9 +229,9 @@ fn manual(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let of = service.name.map_or(String::new(), |name| format!(" of {name}"));
     let finding = finding.says(
         format!(
-            "When the active NameNode{of} fails, the service is away until a person notices and \
-             types. To have it replaced, restart the NameNodes with these lines, run `hdfs zkfc \
-             -formatZK` once, and start a controller beside each."
+            "If the active NameNode{of} fails, HDFS is unavailable until an operator fails over \
+             manually. To automate this, restart the NameNodes with the settings below, run `hdfs \
+             zkfc -formatZK` once, and start a failover controller (ZKFC) on each NameNode host."
         ),
         lines.join("\n"),
     );
@@ -257,8 +260,8 @@ fn unreachable_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<
     let parted =
         said.value.split(|c: char| c == ',' || parts_nothing(c)).filter(|one| !one.is_empty());
     let finding = Finding::about(&QUORUM_UNREADABLE, Some(said)).says(
-        "The whole text is taken for the name of one host. No failover controller starts with it, \
-         and no NameNode becomes active without one.",
+        "The list is not comma-separated, so it is parsed as one host name. The failover \
+         controllers cannot start, and no NameNode becomes active.",
         format!("{} = {}", said.name, parted.collect::<Vec<_>>().join(",")),
     );
     Some(finding.shown_by(without_controllers(service)))
@@ -274,12 +277,12 @@ fn unnamed_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Find
         // A file that says whose it is need not tell of the others.
         true if design.first_of(&["dfs.ha.namenode.id"]).is_some() => return None,
         true => format!(
-            "There is no such list for {0}. Its controller does not start, and {0} never takes \
-             over.",
+            "No ZooKeeper servers are listed for {0}. Its failover controller cannot start, so \
+             {0} never becomes active.",
             service.namenodes[lacking].name
         ),
-        false => "There is no such list, and controllers do not read zoo.cfg. None starts, and no \
-                  NameNode becomes active."
+        false => "No ZooKeeper servers are listed for the failover controllers, which do not read \
+                  zoo.cfg. They cannot start, and no NameNode becomes active."
             .to_string(),
     };
     let servers: Vec<&str> = service.servers.iter().map(|one| design.host(one)).collect();
@@ -291,7 +294,7 @@ fn unnamed_quorum(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Find
 pub(super) fn without_controllers(service: &Nameservice<'_>) -> Drill {
     let faults =
         [fault("kill", "zkfc", "0s", "never"), fault("kill", "active-namenode", "10s", "never")];
-    let injury = "without controllers, the active NameNode is killed";
+    let injury = "the active NameNode is killed while no failover controller is running";
     let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Outage);
     drill.advice(vec![format!("fault=[{}]", faults[1])])
 }
@@ -305,13 +308,14 @@ fn left_out(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     }
     let names = Vec::from_iter(named.iter().map(|server| design.host(server))).join(" and ");
     let consequence = format!(
-        "Of {} servers the controllers call only {names}. Without {names} a NameNode that fails \
-         is not replaced, though ZooKeeper has its majority.",
+        "ZooKeeper has {} servers, but the failover controllers use only {names}. Losing {names} \
+         disables automatic failover, although ZooKeeper still has a quorum.",
         service.servers.len()
     );
     let killed = named.iter().map(|server| fault("kill", &server.name, "10s", "never"));
     let faults = Vec::from_iter(killed.chain([fault("kill", "active-namenode", "60s", "never")]));
-    let injury = format!("ZooKeeper is killed on {names}, and a minute later the active NameNode");
+    let injury =
+        format!("ZooKeeper is killed on {names}, and the active NameNode is killed 50 s later");
     let drill = Drill::new(&injury, Load::Writers(service.name), &faults, Shows::Outage);
     let drill = works(design, service).then(|| drill.advice(all_servers()));
     Some(Finding { drill, ..list_is_short(design, service, &LEFT_OUT, consequence) })
@@ -331,7 +335,8 @@ pub(super) fn list_is_short(
 ) -> Finding {
     let Some(said) = quorum_of(design, service) else {
         let said = design.written(&design.controller_reads(service.namenodes[0], LIST));
-        return Finding::about(rule, said).says(consequence, format!("{LIST} = \"\": all servers"));
+        return Finding::about(rule, said)
+            .says(consequence, format!("{LIST} = \"\"\n(An empty list selects all servers.)"));
     };
     let (addresses, root) = said.value.split_at(said.value.find('/').unwrap_or(said.value.len()));
     let root = root.split(',').next().unwrap_or_default(); // once, behind the last host
@@ -378,10 +383,10 @@ fn strangers(design: &Design<'_>) -> Option<Finding> {
     let drill = round_of_the_list(design, quorum, &named, &strange);
     Some(Finding { drill, ..Finding::about(&STRANGERS, Some(quorum)) }.says(
         format!(
-            "{names}: no server of zoo.cfg. A controller that loses its server may spend \
-             1/{count} of its session on each such host."
+            "zoo.cfg defines no server on {names}. When a failover controller reconnects, it may \
+             spend 1/{count} of its session timeout on each such host."
         ),
-        format!("{} = the hosts of zoo.cfg: {}", quorum.name, hosts.join(",")),
+        format!("In {}, list only the hosts in zoo.cfg: {}", quorum.name, hosts.join(",")),
     ))
 }
 
@@ -424,7 +429,8 @@ fn round_of_the_list(
     let faults = Vec::from_iter(
         [fault("power-loss", STRANGER, "0s", "never")].into_iter().chain((0..resets).map(reset)),
     );
-    let injury = "such a host is silent, and a controller loses each of its servers in turn";
+    let injury = "the extra host is down, and a failover controller is disconnected from each \
+                  ZooKeeper server in turn";
     let drill = Drill::new(injury, Load::Readers(service.name), &faults, Shows::Adrift(share));
     let sets = [
         "topology.roles.zk-owner=1".to_string(),
@@ -444,8 +450,9 @@ fn waits_for_safe_mode(design: &Design<'_>, service: &Nameservice<'_>) -> Option
     let drill = Drill::new(injury, Load::Readers(service.name), &[], Shows::Outage);
     let drill = drill.set(hadoop("dfs.namenode.safemode.min.datanodes", "1"));
     let finding = Finding::about(&SAFEMODE, design.written(&reads)).says(
-        "After all NameNodes restarted (a power cut, an upgrade) none is active and nothing can be \
-         read until one has left safe mode by itself; if blocks are missing, that is never.",
+        "After all NameNodes restart, for example after a power failure or an upgrade, none \
+         becomes active and reads fail until one leaves safe mode. If blocks are missing, none \
+         leaves safe mode automatically.",
         format!("{NOT_IN_SAFEMODE} = false"),
     );
     Some(finding.shown_by(drill.advice(vec![hadoop(&reads.name, "false")])))

@@ -21,63 +21,63 @@ const KEY_FILES: &str = "dfs.ha.fencing.ssh.private-key-files";
 const MISSING: Rule = Rule {
     id: "fencing/missing",
     severity: Severity::Lethal,
-    title: "automatic failover without a fencing method",
-    because: "a failover controller ends itself at its start (ERR_CODE_NO_FENCER), although a \
-              quorum journal needs no fencing to keep the edits safe",
+    title: "automatic failover has no fencing method",
+    because: "the failover controller exits at start-up (ERR_CODE_NO_FENCER), even though a \
+              quorum journal protects the edit log without fencing",
 };
 const UNREADABLE: Rule = Rule {
     id: "fencing/unreadable",
     severity: Severity::Lethal,
-    title: "a fencing method that cannot be read",
-    because: "methods stand one a line; what is neither sshfence(…) nor shell(…) is taken for a \
-              Java class, and without that class the controller does not start (NodeFencer)",
+    title: "a fencing method cannot be parsed",
+    because: "each line holds one method; anything but sshfence(…) or shell(…) is treated as a \
+              Java class, and the failover controller exits if it cannot load it (NodeFencer)",
 };
 const ALWAYS_FAILS: Rule = Rule {
     id: "fencing/always-fails",
     severity: Severity::Lethal,
     title: "every fencing method fails",
-    because: "without a successful method nobody is promoted in the place of an active that \
-              did not give way by itself (ZKFailoverController.doFence)",
+    because: "if the active NameNode does not step down, the standby is promoted only after a \
+              fencing method succeeds (ZKFailoverController.doFence)",
 };
 const SSH_ALONE: Rule = Rule {
     id: "fencing/ssh-alone",
     severity: Severity::Lethal,
-    title: "ssh is the only way to fence",
-    because: "a host without power or network answers no ssh, and without a successful method \
-              nobody is promoted; the controller tries again for ever (C02)",
+    title: "sshfence has no fallback fencing method",
+    because: "SSH cannot reach a host that has lost power or network, so the failover controller \
+              retries fencing indefinitely and never promotes the standby",
 };
 const SSH_WITHOUT_KEY: Rule = Rule {
     id: "fencing/ssh-without-key",
     severity: Severity::Lethal,
     title: "sshfence cannot log in",
-    because: "sshfence has no password: it logs in with dfs.ha.fencing.ssh.private-key-files or \
-              not at all",
+    because: "sshfence does not support passwords; it needs a private key in \
+              dfs.ha.fencing.ssh.private-key-files",
 };
 const UNFENCED_DIRECTORY: Rule = Rule {
     id: "fencing/shared-directory-unfenced",
     severity: Severity::Lethal,
-    title: "a shared directory whose old writer nobody stops",
-    because: "a directory knows no epochs: only fencing keeps a second NameNode from writing into \
-              the same log (C01)",
+    title: "the shared edits directory is not fenced",
+    because: "a shared directory has no epoch numbers, so only fencing stops two NameNodes from \
+              writing to the same edit log",
 };
 const NOBODY_FENCED: Rule = Rule {
     id: "fencing/nobody-fenced",
     severity: Severity::Note,
-    title: "the old active is never stopped",
-    because: "the journals refuse its edits, but no one tells it: it answers reads until its next \
-              write (C01)",
+    title: "fencing never stops the old active NameNode",
+    because: "the old active NameNode learns of the failover only when the JournalNodes reject \
+              its next write, and serves reads until then",
 };
 const SCRIPT: Rule = Rule {
     id: "fencing/script-unknown",
     severity: Severity::Note,
-    title: "whether fencing works depends on a script that is not here",
-    because: "shell(…) succeeds if its command exits with 0, and has no time-out \
+    title: "fencing depends on a script that hadr cannot check",
+    because: "shell(…) succeeds if its command exits with status 0, and has no timeout \
               (ShellCommandFencer)",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "fencing",
-    about: "whether the old active can be made harmless",
+    about: "stopping the old active NameNode during failover",
     rules: &[
         &MISSING,
         &UNREADABLE,
@@ -264,7 +264,9 @@ impl Fencing<'_> {
 
     /// Whose loss it is about.
     fn active(&self) -> String {
-        self.whom.as_ref().map_or("the active NameNode".to_string(), |of| format!("an active {of}"))
+        self.whom
+            .as_ref()
+            .map_or("the active NameNode".to_string(), |of| format!("active NameNode {of}"))
     }
 
     /// Only epochs make up for a method that does nothing.
@@ -295,13 +297,13 @@ impl Fencing<'_> {
     /// A controller that does not start.
     fn nobody_starts(&self, finding: Finding, why: &str, methods: &str) -> Option<Finding> {
         let (beside, there) = match &self.whom {
-            Some(names) => (format!(" beside {names}"), " there"),
+            Some(names) => (format!(" for {names}"), " there"),
             None => (String::new(), ""),
         };
         let (instead, advice) = self.with(methods);
         let finding = finding.says(
             format!(
-                "{why}No failover controller starts{beside}, so no NameNode ever becomes \
+                "{why}No failover controller can start{beside}, so no NameNode becomes \
                  active{there}."
             ),
             instead,
@@ -325,7 +327,7 @@ impl Fencing<'_> {
                 None
             }
         })?;
-        let why = format!("\"{line}\" is no method. ");
+        let why = format!("\"{line}\" is not a valid fencing method. ");
         self.nobody_starts(Finding::about(&UNREADABLE, self.said()), &why, self.sound())
     }
 
@@ -334,9 +336,10 @@ impl Fencing<'_> {
             return None;
         }
         let (instead, advice) = self.with(self.sound());
-        let mut says = format!("When {} dies, the other one is not promoted.", self.active());
+        let mut says =
+            format!("If {} dies, fencing fails and the standby is not promoted.", self.active());
         if lines(&self.text.text).any(|line| matches!(line, Ok(Line::Powershell))) {
-            says += " Unless these hosts run Windows: powershell(…) works only there.";
+            says += " This assumes Linux hosts: powershell(…) works only on Windows.";
         }
         let finding = Finding::about(&ALWAYS_FAILS, self.said()).says(says, instead);
         let killed = [fault("kill", "active-namenode", "10s", "never")];
@@ -351,16 +354,16 @@ impl Fencing<'_> {
         }
         let (finding, why) = match self.design.written(&self.keys) {
             said @ Some(_) if names_public_key(&self.keys) => {
-                (Finding::about(&SSH_WITHOUT_KEY, said), "This is the public half of a key")
+                (Finding::about(&SSH_WITHOUT_KEY, said), "This is a public key, not a private key")
             }
             Some(_) | None => {
-                (Finding::missing(&SSH_WITHOUT_KEY, self.said()), "No private key is named")
+                (Finding::missing(&SSH_WITHOUT_KEY, self.said()), "No private key is configured")
             }
         };
         let finding = finding.says(
             format!(
-                "{why}, so ssh never logs in. When {} dies, the other one is not promoted, even \
-                 though the dead one's host is up.",
+                "{why}, so SSH login always fails. If {} dies, the standby is not promoted, even \
+                 if the host is still reachable.",
                 self.active()
             ),
             format!("{KEY_FILES} = {KEY_FILE}"),
@@ -377,21 +380,23 @@ impl Fencing<'_> {
             return None;
         }
         let dark = format!(
-            "When the host of {} loses power or its network, ssh cannot prove it dead, and the \
-             other NameNode is not promoted until the host is back.",
+            "If the host of {} loses power or network, sshfence fails and the standby is not \
+             promoted until the host recovers.",
             self.active()
         );
         let lost = [fault("power-loss", "active-namenode", "10s", "never")];
         let drill = Drill::new(POWER_LOSS, self.writers(), &lost, Shows::Outage);
         let finding = Finding::about(&SSH_ALONE, self.said());
         if self.has_epochs() {
-            let why = "The JournalNodes refuse the old one's edits without that proof.";
+            let why = "A fallback that always succeeds cannot corrupt the edit log, because the \
+                       JournalNodes reject writes from the old active NameNode.";
             let (instead, advice) =
                 self.with(&format!("{}\nshell(/bin/true)", self.text.text.trim()));
             return self
                 .shown(finding.says(format!("{dark} {why}"), instead), drill.advice(advice));
         }
-        let why = "A shared directory needs that proof: a power switch or the filer can give it.";
+        let why = "With a shared edits directory, the fallback must really stop the old writer: \
+                   power off its host or revoke its access on the NFS server.";
         self.shown(finding.says(format!("{dark} {why}"), self.with(POWER_SWITCH).0), drill)
     }
 
@@ -401,9 +406,9 @@ impl Fencing<'_> {
         }
         let finding = Finding::about(&UNFENCED_DIRECTORY, self.said()).says(
             format!(
-                "When {} loses ZooKeeper and its peer but not the directory, the other one is \
-                 promoted beside it. Both acknowledge writes into one log, and what one of them \
-                 wrote is lost.",
+                "If {} is partitioned from ZooKeeper and the standby but can still reach the \
+                 directory, both NameNodes become active (split brain). Both write to the same \
+                 edit log, and acknowledged writes are lost.",
                 self.active()
             ),
             self.with(POWER_SWITCH).0,
@@ -412,7 +417,8 @@ impl Fencing<'_> {
             "{{kind=\"cut\",{ACTIVE},from=[\"zookeeper\",\"standby-namenode\"],at=\"10s\",\
              for=\"4m\"}}"
         );
-        let injury = "the active NameNode is cut from ZooKeeper and its peer for four minutes";
+        let injury = "the active NameNode is partitioned from ZooKeeper and the standby for 4 \
+                      minutes";
         let drill = Drill::new(injury, self.writers(), &[cut], Shows::TwoWriters);
         self.shown(finding, drill.advice(self.with("sshfence").1))
     }
@@ -435,8 +441,8 @@ impl Fencing<'_> {
         let (instead, advice) = self.with(SSH_THEN_TRUE);
         let finding = Finding::about(&NOBODY_FENCED, self.said()).says(
             format!(
-                "{why}An old active that was paused or cut off wakes up and answers reads from the \
-                 past, until its next write, which the journals refuse."
+                "{why}After a failover caused by a pause or network partition, the old active \
+                 NameNode serves stale reads until the JournalNodes reject its next write."
             ),
             instead,
         );
@@ -448,7 +454,7 @@ impl Fencing<'_> {
         }
         let paused = [fault("pause", "active-namenode", "10s", "100s")];
         let readers = Load::Readers(self.service.name);
-        let injury = "the active NameNode is paused for 100 s, and its clients wait";
+        let injury = "the active NameNode pauses for 100 s while its clients wait";
         let drill = Drill::new(injury, readers, &paused, Shows::StaleReads);
         let mut drill = drill.set("override.hdfs-client.ipc.client.rpc-timeout.ms=120000".into());
         // The readers of an observer do not ask it.
@@ -469,10 +475,11 @@ impl Fencing<'_> {
         let or = if has_fallback { "" } else { " or hangs" };
         let finding = Finding::about(&SCRIPT, self.said()).says(
             format!(
-                "Unknown: if `{command}` {does}{or} while the old active's host is dead, nobody is \
-                 promoted. Here it is taken to succeed."
+                "If `{command}` {does}{or} while the old active NameNode's host is down, the \
+                 standby is not promoted. hadr does not run the script and assumes that it \
+                 succeeds."
             ),
-            "try the command against a host without power, and look at its exit status",
+            "Run the command against a powered-off host and check its exit status.",
         );
         let lost = [fault("power-loss", "active-namenode", "10s", "never")];
         let injury = format!("{POWER_LOSS}, and the script {does}");

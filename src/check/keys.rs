@@ -22,33 +22,34 @@ use crate::scenario::complaint::distance;
 const MISSPELT: Rule = Rule {
     id: "keys/misspelt",
     severity: Severity::Warning,
-    title: "a key that is almost one",
-    because: "Hadoop and ZooKeeper read the keys that they know, in upper and lower case as \
-              written, and say nothing of others",
+    title: "a configuration key appears to be misspelt",
+    because: "keys are case-sensitive, and Hadoop and ZooKeeper ignore unknown keys without a \
+              warning",
 };
 pub(super) const NO_NUMBER: Rule = Rule {
     id: "keys/not-a-number",
     severity: Severity::Lethal,
-    title: "a time-out that cannot be read",
-    because: "most spans are whole numbers below 2^31 (Configuration.getInt); only some may have a \
-              unit (getTimeDuration)",
+    title: "a numeric value cannot be parsed",
+    because: "most durations must be integers below 2^31 (Configuration.getInt); only some accept \
+              a unit (getTimeDuration)",
 };
 const OTHER_RELEASE: Rule = Rule {
     id: "keys/other-release",
     severity: Severity::Note,
-    title: "a key of another release",
-    because: "the release at hand does not read it",
+    title: "a key belongs to a different Hadoop release",
+    because: "the selected release does not read this key",
 };
 const OVERRULED: Rule = Rule {
     id: "keys/overruled",
     severity: Severity::Note,
-    title: "a value that another one overrules",
-    because: "of two equal keys the later counts, unless the first is final",
+    title: "a value is overridden by a duplicate key",
+    because: "when a key is set twice, the later value applies unless the earlier one is marked \
+              final",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "keys",
-    about: "words that nobody reads",
+    about: "settings that are ignored or cannot be parsed",
     rules: &[&MISSPELT, &NO_NUMBER, &OTHER_RELEASE, &OVERRULED],
     find,
 };
@@ -154,14 +155,16 @@ fn unread(design: &Design<'_>) -> Vec<Finding> {
     let finding = |(said, has_unit): (&Said, bool)| {
         let ended = ended_by(&said.key).filter(|_| is_as_tried);
         let consequence = match ended {
-            Some((_, who)) => format!("The {who} do not start: NumberFormatException."),
-            None => "Whoever reads it fails with a NumberFormatException: at its start, or only \
-                     in the failover that needs it."
+            Some((_, who)) => format!("The {who} fail to start with a NumberFormatException."),
+            None => "Any process that reads this value fails with a NumberFormatException, either \
+                     at start-up or when a failover first needs the value."
                 .to_string(),
         };
         let instead = match has_unit {
-            true => format!("{} = a whole number with ms, s, m, h or d right behind it", said.name),
-            false => format!("{} = a whole number below 2147483648, without a unit", said.name),
+            true => {
+                format!("Set {} to an integer followed directly by ms, s, m, h or d.", said.name)
+            }
+            false => format!("Set {} to an integer below 2147483648, without a unit.", said.name),
         };
         let drill = ended.and_then(|ended| not_started(design, ended));
         Finding { drill, ..Finding::about(&NO_NUMBER, Some(said)).says(consequence, instead) }
@@ -180,7 +183,7 @@ fn is_time_duration(text: &str) -> bool {
 fn not_started(design: &Design<'_>, (role, who): (&str, &str)) -> Option<Drill> {
     let services = design.nameservices();
     let service = services.iter().find(|service| works(design, service))?;
-    let mut injury = format!("the {who} are restarted, and end at once as real ones did");
+    let mut injury = format!("the {who} are stopped and, like the real daemons, fail to restart");
     let mut faults = vec![fault("kill", role, "10s", "never")];
     if role != "namenode" {
         injury.push_str("; then the active NameNode is killed");
@@ -226,17 +229,17 @@ fn near(known: &Known, name: &str) -> Option<String> {
 fn misspelt(said: &Said, near: &str) -> Finding {
     let consequence = match near {
         "fs.defaultFS" => {
-            "Nobody reads it. Clients take the local disk for their default file system."
+            "This key is ignored, so clients use the local disk as their default file system."
         }
-        _ => "Nobody reads it: the stock value counts.",
+        _ => "This key is ignored, so the default value applies.",
     };
     Finding::about(&MISSPELT, Some(said)).says(consequence, format!("{near} = {}", said.value))
 }
 
 fn other_release(said: &Said, only: &str) -> Finding {
     Finding::about(&OTHER_RELEASE, Some(said)).says(
-        format!("Only Hadoop {only} reads it; here it changes nothing."),
-        "no such line, or --profile with the release that you run",
+        format!("Only Hadoop {only} reads this key. It has no effect in the selected release."),
+        "Remove this setting, or select your release with --profile.",
     )
 }
 
@@ -255,8 +258,12 @@ fn not_of_this_release(
 fn overruled(said: &Said, winner: &Said) -> Finding {
     let (value, at) = (&winner.value, &winner.at);
     Finding::about(&OVERRULED, Some(said)).says(
-        format!("It stands again at {}:{}, and \"{value}\" counts.", at.file, at.line),
-        "one of the two lines",
+        format!(
+            "This value is ignored. The key is also set at {}:{}, and that value (\"{value}\") \
+             applies.",
+            at.file, at.line
+        ),
+        "Remove one of the two settings.",
     )
 }
 

@@ -22,41 +22,41 @@ use crate::scenario::model::Placed;
 const NOBODY: Rule = Rule {
     id: "names/suffix-of-nobody",
     severity: Severity::Warning,
-    title: "a key for a nameservice or NameNode that there is not",
-    because: "a key with a suffix is read by the one whose id it names",
+    title: "a key refers to an undefined nameservice or NameNode",
+    because: "a key with a suffix applies only to the nameservice or NameNode with that ID",
 };
 const TWO_HOSTS: Rule = Rule {
     id: "names/one-namenode-two-hosts",
     severity: Severity::Warning,
-    title: "a NameNode's addresses name two hosts",
-    because: "checkpoints are uploaded, and NameNodes bootstrapped, over the HTTP address; calls \
-              go to the RPC address",
+    title: "a NameNode's RPC and HTTP addresses name different hosts",
+    because: "checkpoint uploads and standby bootstrap use the HTTP address, while clients use \
+              the RPC address",
 };
 const PORT: Rule = Rule {
     id: "names/port-of-nobody",
     severity: Severity::Warning,
-    title: "servers are called at a port on which they do not listen",
-    because: "the callers' list and the servers' own port are two lines, and nothing compares them",
+    title: "an address uses a port that the servers do not listen on",
+    because: "the address list and the listening port are separate settings, and Hadoop does not \
+              check that they match",
 };
 const PORT_TAKEN: Rule = Rule {
     id: "names/port-taken",
     severity: Severity::Warning,
-    title: "two servers on one port of one host",
-    because: "a NameNode opens a port for each of its addresses, and its controller one beside \
-              them; none looks for another if its own is taken (ipc.Server.bind)",
+    title: "two services use the same port on one host",
+    because: "a NameNode binds one port per address and its failover controller binds another; \
+              neither falls back to a free port (ipc.Server.bind)",
 };
 const ADDRESSES_MOVE: Rule = Rule {
     id: "names/addresses-move",
     severity: Severity::Note,
-    title: "hosts whose addresses change",
-    because: "a pod that is replaced keeps its name and gets another address; a JVM keeps the old \
-              one for networkaddress.cache.ttl, 30 s by stock, and some connections for longer \
-              (C11)",
+    title: "cached pod addresses can become stale",
+    because: "a replaced pod keeps its name but gets a new IP address; a JVM caches the old one \
+              for networkaddress.cache.ttl (default 30 s), and some connections keep it longer",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "names",
-    about: "ids and hosts that do not match",
+    about: "mismatched IDs, host names and ports",
     rules: &[&NOBODY, &TWO_HOSTS, &PORT, &PORT_TAKEN, &ADDRESSES_MOVE],
     find,
 };
@@ -92,10 +92,10 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let moving = design.said.iter().find(|said| said.value.contains(".svc.cluster.local"));
     let moves = moving.map(|said| {
         let finding = Finding::about(&ADDRESSES_MOVE, Some(said)).says(
-            "After a pod was replaced, daemons and clients dial its old address until their JVM \
-             has forgotten it, 30 s by stock. Until then it is as good as down.",
-            "a Service with an address of its own for each pod, or a networkaddress.cache.ttl of \
-             5 in java.security of every daemon and client",
+            "After a pod is replaced, daemons and clients cannot reach it until its old IP \
+             address expires from the JVM's DNS cache (30 s by default).",
+            "Give each pod a Service with a stable IP address, or set networkaddress.cache.ttl to \
+             5 in java.security on every daemon and client.",
         );
         Finding { drill: pods_replaced(design), ..finding }
     });
@@ -141,8 +141,8 @@ fn closed_port(said: &Said, called: &[&str], open: &[u16], then: &str) -> Option
     let mended = said.value.replace(&format!(":{wrong}"), &format!(":{right}"));
     Some(Finding::about(&PORT, Some(said)).says(
         format!(
-            "By these files the servers listen on port {right}. Unless {wrong} is mapped to it, or \
-             they start with other files, {then}."
+            "These files configure the servers to listen on port {right}. Unless port {wrong} is \
+             forwarded to it or the servers use other files, {then}."
         ),
         format!("{} = {mended}", said.name),
     ))
@@ -161,7 +161,7 @@ fn port_of_zookeeper(design: &Design<'_>, service: &Nameservice<'_>) -> Option<F
     let common = ["clientPort", "secureClientPort"].into_iter().flat_map(|key| design.all_of(key));
     let own = design.all_of("server").flat_map(|server| server.value.split(';').skip(1));
     let open = Vec::from_iter(common.map(|said| &*said.value).chain(own).filter_map(port));
-    let then = "no failover controller starts, and no NameNode becomes active";
+    let then = "the failover controllers cannot start and no NameNode becomes active";
     let finding = closed_port(said, &called, &open, then)?;
     let drill = works(design, service).then(|| without_controllers(service));
     called.iter().all(is_listed).then_some(Finding { drill, ..finding })
@@ -177,7 +177,7 @@ fn port_of_journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Fi
     }
     let said = design.first_of(&[&service.suffixed(SHARED), SHARED])?;
     let called = said.value.strip_prefix("qjournal://")?.split('/').next()?.split(';');
-    let then = "no NameNode reaches its journals, and none becomes active";
+    let then = "no NameNode can reach the JournalNodes or become active";
     let finding = closed_port(said, &Vec::from_iter(called), &[open], then)?;
     let killed = [fault("kill", "journalnode", "10s", "never")];
     let injury = "the JournalNodes refuse every connection";
@@ -218,14 +218,15 @@ fn port_taken(
         let (other, its, _) = own[..at].iter().chain(&listed).find(|one| one.2 == *address)?;
         let finding = Finding::about(&PORT_TAKEN, said.or(*its)).says(
             format!(
-                "{name} and {other} are both port {number} of one host. Unless the daemons start \
-                 with other files, whoever opens it second ends with a BindException."
+                "{name} and {other} both use port {number} on the same host. Unless the daemons \
+                 use other files, the second attempt to bind it fails with a BindException and \
+                 that daemon exits."
             ),
-            "a port of its own for each",
+            "Assign a different port to each.",
         );
         let faults = [("standby-namenode", "10s"), ("active-namenode", "20s")];
         let faults = faults.map(|(whom, at)| fault("kill", whom, at, "never"));
-        let injury = "the standby is the one that ends, and the active NameNode is killed";
+        let injury = "the standby exits, and then the active NameNode is killed";
         let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::Outage);
         let drill = match *name == design.name_of(&controller) {
             true => without_controllers(service),
@@ -243,7 +244,7 @@ fn pods_replaced(design: &Design<'_>) -> Option<Drill> {
         services.iter().filter(|one| one.filer.is_none() && !one.journals.is_empty());
     let service = on_journals.find(|one| works(design, one))?;
     let remembered = |span| fault("new-address", "jn-majority", "10s", span);
-    let injury = "the pods of most JournalNodes are replaced";
+    let injury = "a majority of JournalNode pods are replaced";
     let shows = Shows::Silence(SimDuration::from_secs(30));
     let drill = Drill::new(injury, Load::Writers(service.name), &[remembered("30s")], shows);
     Some(drill.advice(vec![format!("{FAULTS}[{}]", remembered("5s"))]))
@@ -300,12 +301,15 @@ fn nobody(
             format!("{} = {}", named(near), said.value)
         }
         (None, [], Some(list)) => {
-            format!("{} = {},{wrong}, or no such line", list.name, list.value)
+            format!(
+                "{} = {},{wrong}\n(Alternatively, remove the ignored setting.)",
+                list.name, list.value
+            )
         }
-        (None, [], None) => "no such line".to_string(),
-        (None, several, _) => format!("one of {}", several.join(", ")),
+        (None, [], None) => "Remove this setting.".to_string(),
+        (None, several, _) => format!("Use one of these IDs: {}", several.join(", ")),
     };
-    let consequence = format!("There is no {what} \"{wrong}\" here, so nobody reads this line.");
+    let consequence = format!("No {what} \"{wrong}\" is defined, so this setting is ignored.");
     Some(Finding { drill, ..Finding::about(&NOBODY, Some(said)).says(consequence, instead) })
 }
 
@@ -349,12 +353,17 @@ fn two_hosts(design: &Design<'_>, http: &Said) -> Option<Finding> {
     }
     let own = rpc.value.rsplit_once(':').map_or(rpc.value.as_str(), |(host, _)| host);
     let fails = match design.first_of(&[BIND_HOST]) {
-        Some(_) => "while this NameNode is active it gets no image, and its edits pile up",
-        None => "this NameNode cannot open its HTTP port, and does not start",
+        Some(_) => {
+            "this NameNode receives no fsimage while it is active, and its edit log keeps growing"
+        }
+        None => "this NameNode cannot bind its HTTP port and does not start",
     };
     let drill = elsewhere(design, http);
     Some(Finding { drill, ..Finding::about(&TWO_HOSTS, Some(http)) }.says(
-        format!("Calls go to {other}, checkpoints to {one}. If these are two hosts, {fails}."),
+        format!(
+            "RPCs go to {other}, but checkpoints go to {one}. If these are different hosts, \
+             {fails}."
+        ),
         format!("{} = {own}:{}", http.name, port.unwrap_or("9870")),
     ))
 }
@@ -373,7 +382,7 @@ fn elsewhere(design: &Design<'_>, http: &Said) -> Option<Drill> {
     } else if works(design, service) && services.len() == 1 {
         let others = service.namenodes.iter().filter(|other| other.name != *name);
         let away = Vec::from_iter(others.map(|other| fault("kill", &other.name, "0s", "20s")));
-        let injury = format!("{name} is active, and the standby makes a checkpoint");
+        let injury = format!("the standby creates a checkpoint while {name} is active");
         checkpoint(design, service, &injury, &away).set("run.warm_up=15s".to_string())
     } else {
         return None;

@@ -18,47 +18,47 @@ use crate::scenario::model::Placed;
 const HOST: Rule = Rule {
     id: "places/one-host",
     severity: Severity::Lethal,
-    title: "one host holds what a failover needs",
-    because: "a host takes all its daemons along: the active NameNode and the majority that would \
-              let another one take over (C14)",
+    title: "one host is a single point of failure",
+    because: "a host failure stops every daemon on the host, which may include both the active \
+              NameNode and the quorum needed to replace it",
 };
 const RACK: Rule = Rule {
     id: "places/one-rack",
     severity: Severity::Warning,
-    title: "one rack holds what a failover needs",
-    because: "a rack has a switch and a power supply in common (C14)",
+    title: "one rack is a single point of failure",
+    because: "the hosts in a rack share a switch and a power supply",
 };
 const SITE: Rule = Rule {
     id: "places/one-site",
     severity: Severity::Warning,
-    title: "one site holds a majority",
-    because: "of two sites one always holds half of the voters or more; only a third one can keep \
-              a majority when either is lost (C04)",
+    title: "one site is a single point of failure",
+    because: "with two sites, one always holds at least half of the voters; a quorum needs a \
+              third site to survive the loss of either",
 };
 const REGION: Rule = Rule {
     id: "places/one-region",
     severity: Severity::Warning,
-    title: "one city holds a majority",
-    because: "a cluster over several cities outlives one of them only if none has half of the \
-              voters, over however many sites they are spread there (C04)",
+    title: "one city is a single point of failure",
+    because: "a multi-city cluster survives the loss of a city only if that city holds fewer than \
+              half of the voters, however many sites it has",
 };
 const DOMAIN: Rule = Rule {
     id: "places/one-domain",
     severity: Severity::Warning,
-    title: "one feed, chiller or switch holds what a failover needs",
-    because: "racks that depend on one thing fail as one, however many they are (C14)",
+    title: "a power feed, chiller or switch is a single point of failure",
+    because: "racks that depend on the same equipment fail together",
 };
 const ELECTION: Rule = Rule {
     id: "places/zookeeper-together",
     severity: Severity::Warning,
-    title: "one place holds a majority of the ZooKeeper servers",
-    because: "without a majority nobody can take the lock; the active NameNode goes on, and is \
-              not replaced if it fails (C14)",
+    title: "the ZooKeeper quorum depends on one failure domain",
+    because: "without a quorum no failover controller can acquire the lock; the active NameNode \
+              keeps serving, but cannot fail over",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "places",
-    about: "what one host, rack, site, city or domain takes along",
+    about: "single points of failure among hosts, racks, sites, cities and shared equipment",
     rules: &[&HOST, &RACK, &SITE, &REGION, &DOMAIN, &ELECTION],
     find,
 };
@@ -150,15 +150,16 @@ fn election(
         fault("power-loss", &format!("{kind}:{name}"), "10s", "never"),
         fault("kill", "active-namenode", "60s", "never"),
     ];
-    let injury = format!("{kind} {name} loses power, and a minute later the active NameNode dies");
+    let injury = format!("{kind} {name} loses power, and the active NameNode is killed 50 s later");
     let load = (Load::Writers(service.name), callers(design, place));
     let drill = Drill::from_rack(&injury, load, &faults, Shows::Outage);
     let said = design.servers_named(Some(service));
     let finding = Finding::missing(&ELECTION, said).says(
         format!(
-            "{run} {at} {kind} {name}. While it is down, a NameNode that fails is not replaced."
+            "{run} {at} {kind} {name}. While that {kind} is down, ZooKeeper has no quorum and \
+             automatic failover cannot happen."
         ),
-        format!("ZooKeeper servers {at} three {kind}s, none with half of them"),
+        format!("Spread the ZooKeeper servers over three {kind}s, with fewer than half {at} each."),
     );
     Some(finding.shown_by(drill))
 }
@@ -201,17 +202,22 @@ fn finding(
     let (kind, name) = (place.kind, place.name);
     let at = if kind == "host" { "on" } else { "in" };
     let consequence = format!(
-        "{run} {at} {kind} {name}. When it is lost{while_active}, nobody takes over until it is \
-         back."
+        "{run} {at} {kind} {name}. If that {kind} fails{while_active}, HDFS is unavailable until \
+         the {kind} recovers."
     );
-    let apart = format!("a NameNode {at} another {kind}, and a majority of each quorum as well");
+    let apart = format!("Place one NameNode and a majority of each quorum outside this {kind}.");
     let instead = match kind {
         _ if others.is_empty() => &apart,
-        "host" => "so many voters on other hosts that a majority is left without this one",
-        "rack" => "voters in three racks, no rack with half of them",
-        "region" => "voters in three cities, no city with half of them",
-        "domain" => "voters on three feeds, chillers or switches, none with half of them",
-        _ => "voters moved to a third site, until no site has half of them",
+        "host" => {
+            "Place enough quorum members on other hosts to keep a majority without this host."
+        }
+        "rack" => "Spread each quorum over three racks, with fewer than half in each.",
+        "region" => "Spread each quorum over three cities, with fewer than half in each.",
+        "domain" => {
+            "Spread each quorum over three power feeds, chillers or switches, with fewer than \
+             half on each."
+        }
+        _ => "Move quorum members to a third site, so that each site has fewer than half.",
     };
     // Whoever was active at the start, it is one of those that will be lost.
     let mut faults = Vec::new();

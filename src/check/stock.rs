@@ -27,28 +27,28 @@ const SSH: &str = "dfs.ha.fencing.ssh.connect-timeout";
 const BEHIND: Rule = Rule {
     id: "stock/standby-behind",
     severity: Severity::Note,
-    title: "the standby is minutes behind",
-    because: "by stock it reads finished segments only, looks every 60 s, and has the active \
-              finish one every 120 s (EditLogTailer)",
+    title: "the standby NameNode lags by minutes",
+    because: "by default the standby reads only finalized edit log segments, polls every 60 s, \
+              and asks the active NameNode to roll the log every 120 s (EditLogTailer)",
 };
 const BESIDE_IMAGES: Rule = Rule {
     id: "stock/edits-beside-images",
     severity: Severity::Note,
-    title: "edits wait for the disk that images are written to",
-    because: "dfs.namenode.edits.dir is dfs.namenode.name.dir unless it is set; a roll of the log \
-              waits for that disk with the namesystem locked (HDFS-17241)",
+    title: "the edit log shares a disk with the fsimage",
+    because: "dfs.namenode.edits.dir defaults to dfs.namenode.name.dir, and a log roll holds the \
+              namesystem lock while it waits for that disk (HDFS-17241)",
 };
 const WAITING: Rule = Rule {
     id: "stock/clients-wait",
     severity: Severity::Note,
-    title: "clients wait longer for a lost host than the failover takes",
-    because: "a call in flight ends after 120 s without a byte in 3.4; in 3.3 there is no limit \
-              but TCP's own, a quarter of an hour (ipc.client.rpc-timeout.ms)",
+    title: "clients keep waiting for a failed host after failover",
+    because: "in Hadoop 3.4 an RPC times out after 120 s without a response; in 3.3 only the TCP \
+              timeout of about 15 minutes applies (ipc.client.rpc-timeout.ms)",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "stock",
-    about: "stock values that surprise",
+    about: "upstream defaults that slow down recovery",
     rules: &[&BEHIND, &BESIDE_IMAGES, &WAITING],
     find,
 };
@@ -69,20 +69,20 @@ fn behind(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     }
     let place = design.first_of(&["dfs.ha.namenodes", "namenode"]);
     let edits = match design.reads(service.namenodes[0], ROLL).span {
-        Some(roll) if SimDuration::from_secs(120) < roll => "all edits since the log was rolled",
+        Some(roll) if SimDuration::from_secs(120) < roll => "all edits since the last log roll",
         Some(_) | None => "up to three minutes of edits",
     };
     let (finding, edits) = match looks {
         Some(span) => (
             Finding::about(&BEHIND, design.written(&period)),
-            format!("all edits since it last looked, which it does every {} s", seconds(span)),
+            format!("all edits since its last poll (it polls every {} s)", seconds(span)),
         ),
         None => (Finding::missing(&BEHIND, place), edits.to_string()),
     };
     let finding = finding.says(
         format!(
-            "At a failover the next active first reads {edits}. Nothing is lost; with many edits \
-             it takes its time."
+            "Before the standby can become active, it must replay {edits}. No data is lost, but \
+             failover takes longer on a busy cluster."
         ),
         format!("{IN_PROGRESS} = true\n{PERIOD} = 1s"),
     );
@@ -117,12 +117,13 @@ fn images(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     };
     let busy = [fault("disk-stall", "active-namenode", "10s", "30s")];
     let shows = Shows::Silence(SimDuration::from_secs(25));
-    let injury = "the disk of the active NameNode is busy for 30 s";
+    let injury = "the active NameNode's disk stalls for 30 s";
     let drill = Drill::new(injury, Load::Writers(service.name), &busy, shows);
     let finding = finding.says(
-        "While an image of gigabytes is written, edits wait for the disk, and clients for the \
-         edits: 27 s and 47 s were reported, and the second time a healthy NameNode was replaced.",
-        format!("{} = /a/disk/without/images", design.name_of(&edits)),
+        "Writing a multi-gigabyte fsimage delays edit log writes, which blocks clients. Stalls of \
+         27 s and 47 s have been reported; the longer one caused a failover from a healthy \
+         NameNode.",
+        format!("{} = /path/on/a/separate/disk", design.name_of(&edits)),
     );
     // A scenario has one disk a host: the advice cannot be carried out there.
     let served = failover::works(design, service);
@@ -147,17 +148,18 @@ fn waiting(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     if slow || hedging || clients::impatient(design, service).is_some() {
         return None;
     }
-    let wait = if limit.is_zero() { "a quarter of an hour" } else { "two minutes" };
+    let wait = if limit.is_zero() { "about 15 minutes" } else { "two minutes" };
     let mut limits = vec![(RPC, "60000"), (CONNECT, "4000")];
     if design.origin != Origin::Client && fencing::tries_ssh(design, service) {
         limits.push((SSH, "5000"));
     }
-    let all = if limits.len() == 2 { "Both" } else { "All three" };
+    let all = if limits.len() == 2 { "both" } else { "all three" };
     let place = design.first_of(&[DEFAULT_FS, "dfs.nameservices", "namenode"]);
     let whose = match design.origin {
         Origin::Client => "",
         Origin::Scenario | Origin::Upstream => {
-            ", on clients only: it ends NameNodes when journals are slow"
+            "\n(Set the RPC timeout on clients only. On a NameNode it causes an exit when the \
+             JournalNodes are slow.)"
         }
     };
     let instead = limits.iter().map(|(key, value)| match *key {
@@ -170,9 +172,9 @@ fn waiting(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     };
     let finding = finding.says(
         format!(
-            "When the active NameNode's host is lost, clients with a call under way wait {wait} \
-             for it, though the other NameNode serves sooner. {all} limits matter: whoever lets go \
-             before the failover is over goes back to the dead host and queues there."
+            "If the active NameNode's host fails, clients with an RPC in flight wait {wait}, \
+             although the standby takes over sooner. Change {all} timeouts together: a client that \
+             times out before failover completes retries the failed host and blocks again."
         ),
         instead.collect::<Vec<_>>().join("\n"),
     );

@@ -9,27 +9,38 @@ use super::finding::Rule;
 const TRIED: &[(&str, &str)] = &[
     (
         "clients/no-proxy-provider",
-        "a client ends with UnknownHostException: ns1; with a provider files are listed",
+        "without a provider the client fails with UnknownHostException: ns1; with one it lists \
+         files",
     ),
-    ("keys/not-a-number", "a session of 10s or 3000000000 ends the controller; with 10000 it runs"),
-    ("names/suffix-of-nobody", "a port for ns1.nn3 or ns2.nn2 stays closed; for ns1.nn2 it opens"),
+    (
+        "keys/not-a-number",
+        "the failover controller exits when the session timeout is 10s or 3000000000, and runs \
+         when it is 10000",
+    ),
+    (
+        "names/suffix-of-nobody",
+        "a port configured for the undefined ns1.nn3 or ns2.nn2 stays closed; a port configured \
+         for ns1.nn2 opens",
+    ),
     (
         "names/one-namenode-two-hosts",
-        "the NameNode ends with a BindException; with http-bind-host it starts, and gets no image \
-         while it is active; at its own address it does",
+        "the NameNode exits with a BindException; with http-bind-host it starts but receives no \
+         fsimage while active; with its own address it receives the fsimage",
     ),
     (
         "failover/zookeeper-strangers",
-        "of a session of 10 s a silent host takes 5.0 s in a list of two, 2.5 s in one of four",
+        "with a 10 s session timeout, an unreachable host delays the client by 5.0 s in a list of \
+         two hosts and by 2.5 s in a list of four",
     ),
     (
         "voters/oracle",
-        "where both files say 1, both servers lead after a cut; where one says 0, one does",
+        "after a network partition, both servers become leader if both oracle files contain 1; \
+         only one does if the other file contains 0",
     ),
     (
         "keys/other-release",
-        "none of 82 such keys stands in the classes of the other release; 74 stand in those of \
-         their own, eight only in its default files",
+        "none of the 82 release-specific keys appears in the classes of the other release; 74 \
+         appear in the classes of their own release, and 8 only in its default configuration files",
     ),
 ];
 

@@ -20,54 +20,55 @@ use crate::scenario::model::Placed;
 const JOURNALS_FEW: Rule = Rule {
     id: "voters/journals-without-spare",
     severity: Severity::Lethal,
-    title: "no JournalNode may be lost",
-    because: "each edit needs more than half of the JournalNodes; a NameNode that cannot write \
-              ends itself, and so does the one that takes over (C03)",
+    title: "the JournalNode quorum tolerates no failure",
+    because: "each edit needs a majority of the JournalNodes; without one the active NameNode \
+              exits, and so does the NameNode that takes over",
 };
 const JOURNALS_EVEN: Rule = Rule {
     id: "voters/journals-even",
     severity: Severity::Warning,
-    title: "an even number of JournalNodes",
-    because: "more than half of four is three: four survive the loss of one, as three do, and \
-              there is one more to fail (C03)",
+    title: "the number of JournalNodes is even",
+    because: "four JournalNodes need a quorum of three, so they tolerate one failure, the same as \
+              three, with one more node that can fail",
 };
 const SERVERS_FEW: Rule = Rule {
     id: "voters/zookeeper-without-spare",
     severity: Severity::Warning,
-    title: "no ZooKeeper server may be lost",
-    because: "without a majority nobody can take the lock; the active NameNode goes on, and is \
-              not replaced if it fails (C03)",
+    title: "the ZooKeeper ensemble tolerates no failure",
+    because: "without a quorum no failover controller can acquire the lock; the active NameNode \
+              keeps serving, but cannot fail over",
 };
 const SERVERS_EVEN: Rule = Rule {
     id: "voters/zookeeper-even",
     severity: Severity::Warning,
-    title: "an even number of ZooKeeper servers",
-    because: "more than half of four is three: four survive the loss of one, as three do (C03)",
+    title: "the number of ZooKeeper servers is even",
+    because: "four servers need a quorum of three, so they tolerate one failure, the same as three",
 };
 const SERVERS_IGNORED: Rule = Rule {
     id: "voters/servers-ignored",
     severity: Severity::Lethal,
-    title: "ZooKeeper does not read its list of servers",
-    because: "a server without a list stands alone; the keys begin with `server.` in small \
-              letters, other spellings become system properties (QuorumPeerConfig)",
+    title: "the ZooKeeper servers run standalone, not as an ensemble",
+    because: "a server without a server list runs standalone; the keys must start with lower-case \
+              `server.`, and other spellings become system properties (QuorumPeerConfig)",
 };
 const WEIGHTS: Rule = Rule {
     id: "voters/one-outweighs-all",
     severity: Severity::Lethal,
-    title: "one ZooKeeper server has all the say",
-    because: "with groups a majority is one of weights, not of servers (QuorumHierarchical)",
+    title: "every ZooKeeper quorum depends on the same server",
+    because: "when groups are configured, a quorum is a majority by weight, not by number of \
+              servers (QuorumHierarchical)",
 };
 const ORACLE: Rule = Rule {
     id: "voters/oracle",
     severity: Severity::Warning,
-    title: "a file decides which of two servers leads",
-    because: "the oracle is asked when the other server is silent; if it answers yes on both \
-              sides of a cut, both lead (C05)",
+    title: "a two-server ensemble relies on an oracle file",
+    because: "a server consults its oracle file when its peer is unreachable; if both files allow \
+              it, both sides of a network partition have a leader",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "voters",
-    about: "how many voters there are, and how many may be lost",
+    about: "size and fault tolerance of the JournalNode and ZooKeeper quorums",
     rules: &[
         &JOURNALS_FEW,
         &JOURNALS_EVEN,
@@ -122,9 +123,10 @@ pub(super) fn go_on_alone<'a>(design: &Design<'_>, servers: &[&'a Placed]) -> Ve
 
 fn oracle(design: &Design<'_>, servers: &[&Placed]) -> Finding {
     let finding = Finding::about(&ORACLE, design.first_of(&[ORACLE_PATH])).says(
-        "When the two servers lose each other and both files say 1, both lead, and two \
-         controllers may hold the lock. A server whose file says 0 serves nobody alone.",
-        "a third server, however small, and no oracle",
+        "If the two servers are partitioned and both oracle files contain 1, both become leader, \
+         and two failover controllers may hold the lock. A server whose file contains 0 cannot \
+         serve without its peer.",
+        "Add a third server (a small one is enough) and remove oraclePath.",
     );
     let (one, other) = (servers[0], servers[1]);
     if one.host == other.host || one.group.is_some() {
@@ -132,7 +134,7 @@ fn oracle(design: &Design<'_>, servers: &[&Placed]) -> Finding {
     }
     let ends = format!("target=\"{}\",from=[\"{}\"]", one.name, other.name);
     let cut = [format!("{{kind=\"cut\",{ends},at=\"10s\",until=\"never\"}}")];
-    let injury = "both files say 1, and the two servers lose each other";
+    let injury = "both oracle files contain 1, and the two servers are partitioned";
     let drill = Drill::new(injury, Load::Ensemble, &cut, Shows::TwoLeaders);
     let drill = design
         .for_everybody(&zookeeper(ORACLE_SAYS_YES, "true"))
@@ -169,23 +171,24 @@ fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
         _ => format!("{lost} JournalNodes are killed"),
     };
     let (consequence, advice) = match count {
-        1 => ("When the only JournalNode fails, both NameNodes end themselves.".to_string(), 2),
+        1 => ("If the only JournalNode fails, both NameNodes exit.".to_string(), 2),
         2 => (
-            "When either JournalNode fails, both NameNodes end themselves: two survive less than \
-               one would."
+            "If either JournalNode fails, both NameNodes exit. Two JournalNodes are less \
+             available than one."
                 .to_string(),
             1,
         ),
         _ => (
             format!(
-                "{count} JournalNodes survive the loss of {}, as {} would.",
+                "With {count} JournalNodes the quorum survives the loss of only {}, the same as \
+                 with {}.",
                 lost - 1,
                 count - 1
             ),
             1,
         ),
     };
-    let instead = format!("{} JournalNodes, each on a host of its own", count + advice);
+    let instead = format!("Run {} JournalNodes on separate hosts.", count + advice);
     let drill = Drill::new(&injury, Load::Writers(service.name), &faults, Shows::Outage);
     let drill = Drill { advice: more(design, JOURNALNODE, advice), ..drill };
     Some(Finding::about(rule, said).says(consequence, instead).shown_by(drill))
@@ -223,29 +226,34 @@ fn servers(
         Drill::new(&who, Load::Ensemble, &faults, Shows::Outage)
     } else {
         faults.push(fault("kill", "active-namenode", "60s", "never"));
-        let injury = format!("{who}, and a minute later the active NameNode");
+        let injury = format!("{who}, and the active NameNode is killed 50 s later");
         let load = Load::Writers(service.and_then(|service| service.name));
         Drill::new(&injury, load, &faults, Shows::Outage)
     };
     // One name may stand for a whole ensemble; only zoo.cfg tells.
     let one_name = design.origin == Origin::Upstream && listed().next().is_none();
     let seats = match observer {
-        Some(_) => format!("{count} servers vote (observers do not)"),
-        None if count == 1 && one_name => "If this name is one server".to_string(),
-        None if count == 1 => "There is one server".to_string(),
-        None => format!("There are {count} servers"),
+        Some(_) => format!("The number of voting servers is {count} (observers do not vote)"),
+        None if count == 1 && one_name => {
+            "Only one address is listed, so hadr assumes a single server".to_string()
+        }
+        None if count == 1 => "The ensemble has one server".to_string(),
+        None => format!("The ensemble has {count} servers"),
     };
     let then = match alone {
-        true => "the ensemble serves nobody",
-        false => "a NameNode that fails is not replaced",
+        true => "ZooKeeper is unavailable",
+        false => "automatic NameNode failover cannot happen",
     };
     let consequence = match count {
-        1 => format!("{seats}: while it is down, {then}."),
-        2 => format!("{seats}: while one of them is down, {then}."),
-        _ => format!("{seats}: with {lost} down {then}, as with {lost} of {}.", count - 1),
+        1 => format!("{seats}. While that server is down, {then}."),
+        2 => format!("{seats}. While either one is down, {then}."),
+        _ => format!(
+            "{seats}. While {lost} are down, {then}. This is no better than {} servers.",
+            count - 1
+        ),
     };
     let advice = if count == 1 { 2 } else { 1 };
-    let instead = format!("{} voting servers, each on a host of its own", count + advice);
+    let instead = format!("Run {} voting ZooKeeper servers on separate hosts.", count + advice);
     let drill = Drill { advice: more(design, ZOOKEEPER, advice), ..drill };
     Some(Finding::about(rule, said).says(consequence, instead).shown_by(drill))
 }
@@ -279,7 +287,7 @@ fn ignored(design: &Design<'_>) -> Option<Finding> {
     let (finding, who, instead) = match lines.next() {
         Some(first) => (
             Finding::about(&SERVERS_IGNORED, Some(first)),
-            format!("Each of the {} servers", lines.count() + 1),
+            format!("Server keys must be lower case, so each of the {} servers", lines.count() + 1),
             format!("{} = {}", first.name.to_lowercase(), first.value),
         ),
         None => {
@@ -289,7 +297,7 @@ fn ignored(design: &Design<'_>) -> Option<Finding> {
                 |(at, one)| format!("server.{} = {}:2888:3888", at + 1, host_and_port(one).0);
             (
                 Finding::missing(&SERVERS_IGNORED, Some(file)),
-                "Nothing is listed here: each server".to_string(),
+                "This file has no server list, so each server".to_string(),
                 hosts.map(line).collect::<Vec<_>>().join("\n"),
             )
         }
@@ -297,8 +305,8 @@ fn ignored(design: &Design<'_>) -> Option<Finding> {
     let finding = Finding { drill: two_actives(design), ..finding };
     Some(finding.says(
         format!(
-            "{who} stands alone and knows nothing of the others. Two failover controllers can each \
-             hold \"the\" lock, and two NameNodes be active."
+            "{who} runs standalone. Two failover controllers can each acquire the lock on a \
+             different server, making two NameNodes active (split brain)."
         ),
         instead,
     ))
@@ -323,7 +331,7 @@ fn two_actives(design: &Design<'_>) -> Option<Drill> {
         format!("{{kind=\"cut\",target=\"{name}\",from=[{from}],{when}}}")
     };
     let faults = [cut(near, "\"zk3\""), cut(far, "\"zk1\",\"zk2\"")];
-    let injury = "two controllers start, each after -formatZK, and reach different servers";
+    let injury = "two failover controllers each run -formatZK and connect to different servers";
     let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::TwoActives);
     let sets = ["run.warm_up=\"0s\"".to_string(), zookeeper(STANDS_ALONE, "true")];
     let drill = more(design, ZOOKEEPER, 2)?.into_iter().chain(sets).fold(drill, Drill::set);
@@ -367,11 +375,11 @@ fn weights(design: &Design<'_>) -> Option<Finding> {
     let sum = all.values().fold(0_u64, |sum, own| sum.saturating_add(*own));
     let finding = Finding::about(&WEIGHTS, said.or_else(|| design.first_of(&["group"]))).says(
         format!(
-            "Server {needed} has {own} of {sum} votes: while it is down there is no majority, \
-             however many others are up. {} servers are as available as one.",
+            "Server {needed} has {own} of {sum} votes, and no quorum can form while it is down. \
+             The {} servers are no more available than one.",
             all.len()
         ),
-        "no `group.` and `weight.` lines: each server has one vote then",
+        "Remove the `group.` and `weight.` settings, so that each server has one vote.",
     );
     let name = format!("zk{needed}");
     let servers = Vec::from_iter(design.of_role(ZOOKEEPER).filter(|one| !is_apart(one)));

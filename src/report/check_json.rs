@@ -84,9 +84,9 @@ const fn sarif_level(severity: Severity) -> &'static str {
 }
 
 fn message(finding: &Finding) -> String {
-    let shown = finding.proof.as_ref().map(|proof| format!("\nShown: {}", shown(finding, proof)));
+    let shown = finding.proof.as_ref().map(|proof| format!("\n{}", shown(finding, proof)));
     let (then, instead) = (&finding.consequence, &finding.instead);
-    format!("{then} Write instead: {instead}{}", shown.unwrap_or_default())
+    format!("{then}\nFix: {instead}{}", shown.unwrap_or_default())
 }
 
 /// SARIF 2.1.0, for code scanning.
@@ -149,7 +149,7 @@ mod tests {
 
     #[test]
     fn what_a_drill_showed_is_part_of_the_message() {
-        let as_written = Told { seen: true, what: "nobody is served".into(), sets: Vec::new() };
+        let as_written = Told { seen: true, what: "not recovered".into(), sets: Vec::new() };
         let finding = Finding {
             rule: FAMILIES[0].rules[0],
             at: None,
@@ -159,6 +159,6 @@ mod tests {
             drill: None,
             proof: Some(Proof { as_written, with_advice: None, with_all: None }),
         };
-        assert!(message(&finding).contains("nobody is served"));
+        assert!(message(&finding).contains("Result: not recovered."));
     }
 }

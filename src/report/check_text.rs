@@ -27,12 +27,20 @@ pub fn check(checked: &Checked, title: &str, paint: Paint) -> String {
     page
 }
 
-/// `lethal`, as it is printed.
+/// The identifier of a severity in JSON output: `lethal`, `warning` or `note`.
 pub const fn word(severity: Severity) -> &'static str {
     match severity {
         Severity::Lethal => "lethal",
         Severity::Warning => "warning",
         Severity::Note => "note",
+    }
+}
+
+/// The name of a severity in text output.
+pub(crate) const fn label(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Lethal => "critical",
+        Severity::Warning | Severity::Note => word(severity),
     }
 }
 
@@ -46,7 +54,7 @@ const fn ink(severity: Severity) -> Ink {
 
 fn paragraph(finding: &Finding, paint: Paint) -> String {
     let rule = finding.rule;
-    let severity = format!("{:<INDENT$}", word(rule.severity));
+    let severity = format!("{:<INDENT$}", label(rule.severity));
     let id = paint.with(Ink::Faint, &format!("({})", rule.id));
     let (severity, title) =
         (paint.with(ink(rule.severity), &severity), paint.with(Ink::Strong, rule.title));
@@ -55,35 +63,47 @@ fn paragraph(finding: &Finding, paint: Paint) -> String {
         let place = format!("{}:{}", at.file, at.line);
         match &finding.wrote {
             Some(wrote) => {
-                text.push_str(&row("written", &format!("{place}: {wrote}"), Lines::AsTheyAre));
+                text.push_str(&row("setting", &format!("{place}: {wrote}"), Lines::AsTheyAre));
             }
-            None => text.push_str(&row("beside", &place, Lines::AsTheyAre)),
+            None => text.push_str(&row("near", &place, Lines::AsTheyAre)),
         }
     }
-    text.push_str(&row("then", &finding.consequence, Lines::Wrapped));
-    let sentence = !finding.instead.contains(" = ");
-    let lines = if sentence { Lines::Wrapped } else { Lines::AsTheyAre };
-    text.push_str(&row("instead", &finding.instead, lines));
+    text.push_str(&row("impact", &finding.consequence, Lines::Wrapped));
+    text.push_str(&fix_rows(&finding.instead));
     if let Some(proof) = &finding.proof {
-        text.push_str(&row("shown", &shown(finding, proof), Lines::Wrapped));
+        text.push_str(&row("proof", &shown(finding, proof), Lines::Wrapped));
     }
     if let Some(outcome) = finding.rule.tried() {
-        text.push_str(&row("tried", &format!("on the real thing: {outcome}."), Lines::Wrapped));
+        text.push_str(&row("tested", &format!("On the real software: {outcome}."), Lines::Wrapped));
     }
     text
+}
+
+/// Formats a fix. Settings stay unwrapped so that they can be copied. A fix without settings is
+/// wrapped, as is a remark: a line in parentheses after a setting.
+fn fix_rows(fix: &str) -> String {
+    let is_remark = |line: &str| line.starts_with('(');
+    let lines = Vec::from_iter(fix.lines());
+    let blocks = lines.chunk_by(|above, below| is_remark(above) == is_remark(below));
+    let rows = blocks.enumerate().map(|(index, block)| {
+        let text = block.join("\n");
+        let layout = if text.contains(" = ") { Lines::AsTheyAre } else { Lines::Wrapped };
+        row(if index == 0 { "fix" } else { "" }, &text, layout)
+    });
+    rows.collect()
 }
 
 /// What a drill showed, in sentences.
 pub(super) fn shown(finding: &Finding, proof: &Proof) -> String {
     let injury = finding.drill.as_ref().map_or("", |drill| drill.injury.as_str());
-    let mut text = format!("{injury}: {}.", proof.as_written.what);
+    let mut text = format!("Scenario: {injury}. Result: {}.", proof.as_written.what);
     match (&proof.with_advice, &proof.with_all) {
-        (_, Some(told)) => text.push_str(&format!(" With all changes: {}.", told.what)),
-        (Some(told), None) => text.push_str(&format!(" With the change: {}.", told.what)),
+        (_, Some(told)) => text.push_str(&format!(" With all fixes: {}.", told.what)),
+        (Some(told), None) => text.push_str(&format!(" With the fix: {}.", told.what)),
         (None, None) => {}
     }
     if !proof.holds() {
-        text.push_str(" THIS SHOWS NOTHING: a bug of the check.");
+        text.push_str(" NOT CONFIRMED: this is a bug in hadr check.");
     }
     text
 }
@@ -119,24 +139,36 @@ fn row(label: &str, text: &str, lines: Lines) -> String {
 /// Words in lines of at most `width` characters, unless one word is longer.
 fn wrapped(text: &str, width: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
+    let words = Vec::from_iter(text.split_whitespace());
+    // A unit stays on the same line as its number.
+    let is_unit = |word: &str| matches!(word.trim_end_matches(['.', ',', ')']), "s" | "ms");
+    for word in words.chunk_by(|_, next| is_unit(next)).map(|chunk| chunk.join(" ")) {
         match lines.last_mut() {
             Some(line) if line.chars().count() + 1 + word.chars().count() <= width => {
                 line.push(' ');
-                line.push_str(word);
+                line.push_str(&word);
             }
-            _ => lines.push(word.to_string()),
+            _ => lines.push(word),
         }
     }
     lines
+}
+
+/// The name of a goal in text output. JSON output uses `Goal::name`.
+fn goal_label(goal: &Goal) -> &'static str {
+    match goal.name {
+        "writing" => "HDFS writes",
+        "election" => "ZooKeeper quorum",
+        name => name,
+    }
 }
 
 /// Each cut once, with all that it ends.
 fn goals(goals: &[Goal], paint: Paint) -> String {
     let mut rows: Vec<(String, &Cut)> = Vec::new();
     for goal in goals {
-        let of = goal.of.as_ref().map_or(String::new(), |of| format!(" of {of}"));
-        let name = format!("{}{of}", goal.name);
+        let of = goal.of.as_ref().map_or(String::new(), |of| format!(" ({of})"));
+        let name = format!("{}{of}", goal_label(goal));
         for cut in &goal.cuts {
             match rows.iter_mut().find(|(_, known)| *known == cut) {
                 Some((names, _)) => names.push_str(&format!(", {name}")),
@@ -147,8 +179,11 @@ fn goals(goals: &[Goal], paint: Paint) -> String {
     let Some(widest) = rows.iter().map(|(names, _)| names.chars().count()).max() else {
         return String::new();
     };
-    rows.sort_by(|one, other| one.0.cmp(&other.0).reverse());
-    let mut text = format!("\n{}\n", paint.with(Ink::Strong, "lost together, these end"));
+    rows.sort_by(|one, other| one.0.cmp(&other.0));
+    let mut text = format!(
+        "\n{}\n",
+        paint.with(Ink::Strong, "Smallest sets of host failures that stop each function")
+    );
     let mut before = String::new();
     for (names, cut) in rows {
         let mut label = if names == before { "" } else { names.as_str() };
@@ -174,7 +209,7 @@ fn hosts(cut: &Cut) -> String {
 fn places(cut: &Cut) -> String {
     let named = |kind: &str, names: &[String]| match names {
         [] => String::new(),
-        names => format!("; {kind} {} is enough", names.join(" or ")),
+        names => format!("; losing {kind} {} is enough", names.join(" or ")),
     };
     if cut.any == 1 {
         String::new()
@@ -190,7 +225,7 @@ fn sum(checked: &Checked, paint: Paint) -> String {
         count => Some(plural(count, noun)),
     };
     let counts = [
-        counted(Severity::Lethal, "lethal"),
+        counted(Severity::Lethal, "critical"),
         counted(Severity::Warning, "warning"),
         counted(Severity::Note, "note"),
     ];
@@ -199,8 +234,8 @@ fn sum(checked: &Checked, paint: Paint) -> String {
     let unproved = |one: &Finding| one.drill.is_some() && one.proof.is_none();
     let unshown = checked.findings.iter().filter(|one| one.drill.is_none()).count();
     let hints = [
-        checked.findings.iter().any(unproved).then(|| "--prove runs their scenarios".to_string()),
-        (0 < unshown).then(|| format!("{unshown} without a scenario")),
+        checked.findings.iter().any(unproved).then(|| "use --prove to simulate them".to_string()),
+        (0 < unshown).then(|| format!("{unshown} cannot be simulated")),
     ];
     let hints: Vec<String> = hints.into_iter().flatten().collect();
     let hint = match hints.is_empty() {
@@ -208,10 +243,10 @@ fn sum(checked: &Checked, paint: Paint) -> String {
         false => paint.with(Ink::Faint, &format!(" ({})", hints.join("; "))),
     };
     let (ink, text) = match worst {
-        None => (Ink::Good, "nothing found".to_string()),
+        None => (Ink::Good, "no findings".to_string()),
         Some(Severity::Lethal) => (Ink::Bad, counts.join(", ")),
         Some(Severity::Warning | Severity::Note) => {
-            (Ink::Good, format!("nothing lethal: {}", counts.join(", ")))
+            (Ink::Good, format!("no critical findings; {}", counts.join(", ")))
         }
     };
     format!("{}{hint}\n", paint.with(ink, &text))
@@ -222,9 +257,37 @@ mod tests {
     use super::*;
 
     #[test]
+    fn keeps_units_with_their_numbers() {
+        assert_eq!(wrapped("after 30 s.", 9), ["after", "30 s."]);
+    }
+
+    #[test]
+    fn wraps_remarks_but_not_settings() {
+        let long = ["word"; 20].join(" ");
+        let text = fix_rows(&format!("a = {long}\n({long})\nb = 1"));
+        let lines = Vec::from_iter(text.lines());
+        assert_eq!(lines[0], format!("  fix      a = {long}"));
+        assert!(lines[1].starts_with("           (word") && lines[1].len() <= WIDTH);
+        assert_eq!(lines[2..], ["           word word word)", "           b = 1"]);
+    }
+
+    #[test]
+    fn every_heading_fits_on_one_line() {
+        for rule in crate::check::FAMILIES.iter().flat_map(|family| family.rules) {
+            let heading = format!("{} ({})", rule.title, rule.id);
+            assert!(INDENT + heading.len() <= WIDTH, "{heading}");
+        }
+    }
+
+    #[test]
+    fn text_says_critical_and_json_says_lethal() {
+        assert_eq!([label(Severity::Lethal), word(Severity::Lethal)], ["critical", "lethal"]);
+    }
+
+    #[test]
     fn lines_break_between_words_and_values_stand_below_values() {
         assert_eq!(wrapped("one two three", 7), ["one two", "three"]);
-        let text = row("instead", "a.b = sshfence\nshell(/bin/true)", Lines::AsTheyAre);
-        assert_eq!(text, "  instead  a.b = sshfence\n                 shell(/bin/true)\n");
+        let text = row("fix", "a.b = sshfence\nshell(/bin/true)", Lines::AsTheyAre);
+        assert_eq!(text, "  fix      a.b = sshfence\n                 shell(/bin/true)\n");
     }
 }

@@ -105,7 +105,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (&["dfs.ha.automatic-failover.enabled.ns1 = yes"], "failover/manual", &[]),
     (&["dfs.ha.tail-edits.period = 1.5s"], "keys/not-a-number", &["!without a unit"]),
     (&["NS2", "ha.zookeeper.quorum.ns2 = z1;z2;z3"], "failover/zookeeper-unreachable", &["ns2 ="]),
-    (&["ipc.client.rpc-timeout.ms = 0"], "stock/clients-wait", &["a quarter of an hour"]),
+    (&["ipc.client.rpc-timeout.ms = 0"], "stock/clients-wait", &["about 15 minutes"]),
     (
         &["dfs.ha.fencing.methods = org.apache.hadoop.ha.SshFenceByTcpPort"],
         "fencing/ssh-alone",
@@ -122,12 +122,12 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (
         &["dfs.client.failover.proxy.provider.ns1 = org.apache.hadoop.yarn.client.AProvider"],
         "clients/no-proxy-provider",
-        &["YARN's"],
+        &["belongs to YARN"],
     ),
     (
         &["!dfs.ha.fencing.methods", "dfs.ha.fencing.methods.ns1.nn1 = shell(true)"],
         "fencing/missing",
-        &["beside nn2"],
+        &["for nn2"],
     ),
     (&["zoo.dataLogDir = /tmp/log"], "disks/temporary-directory", &["dataLogDir = /var/lib"]),
     (&["dfs.namenode.name.dir = file:/tmp/nn"], "disks/temporary-directory", &["A NameNode"]),
@@ -147,16 +147,20 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (&[OBSERVER, "!dfs.ha.fencing.methods"], "fencing/missing", &[]),
     (&[OBSERVER, "dfs.ha.fencing.methods = shell(true)"], "clients/stale-observer", &["= true"]),
     // Advice that may be followed.
-    (&[], "stock/clients-wait", &["ipc.client.rpc-timeout.ms = 60000, on clients only"]),
+    (
+        &[],
+        "stock/clients-wait",
+        &["ipc.client.rpc-timeout.ms = 60000\n(Set the RPC timeout on clients only"],
+    ),
     (
         &["ipc.client.rpc-timeout.ms = 60000"],
         "timeouts/rpc-before-journal",
-        &["120 s", "takes over ends itself", "= 120000 or more"],
+        &["120 s", "taking over exits", "= 120000\n(Use at least"],
     ),
     (
         &["dfs.namenode.rpc-address.ns1.nn3 = h3:8020"],
         "names/suffix-of-nobody",
-        &["dfs.ha.namenodes.ns1 = nn1,nn2,nn3, or no such line"],
+        &["dfs.ha.namenodes.ns1 = nn1,nn2,nn3\n(Alternatively, remove"],
     ),
     (
         &["!dfs.namenode.http-address.ns1.nn2", "dfs.namenode.http-address.ns1.n2 = h2:9870"],
@@ -173,7 +177,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
         "failover/manual",
         &["dfs.ha.fencing.methods = shell(/bin/true)"],
     ),
-    (&["NS2"], "clients/no-proxy-provider", &["every client of ns2", "!This is for"]),
+    (&["NS2"], "clients/no-proxy-provider", &["Every client of ns2", "!This provider is for"]),
     (
         &["dfs.ha.fencing.methods.ns1 = sshfence"],
         "fencing/ssh-alone",
@@ -192,7 +196,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (
         &["h1 /a/1", "j1 /a/1", "j2 /a/2", "z1 /a/1", "z2 /a/2", "h2 /b/1", "j3 /b/1", "z3 /b/1"],
         "places/one-site",
-        &["moved to a third site", "!while nn1 is active"],
+        &["Move quorum members to a third site", "!while nn1 is active"],
     ),
     (
         &["ha.zookeeper.session-timeout.ms = 1000"],
@@ -202,7 +206,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (
         &["ha.zookeeper.session-timeout.ms = 90000"],
         "timeouts/session-out-of-range",
-        &["= 60000, or a larger maxSessionTimeout", "!tick"],
+        &["= 60000\n(Alternatively, raise maxSessionTimeout", "!tick"],
     ),
     (
         &["dfs.namenode.shared.edits.dir = file:///mnt/edits"],
@@ -226,7 +230,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
             "ipc.client.connect.max.retries = 2147483647",
         ],
         "timeouts/retry-slow",
-        &["2147483647 repeats"],
+        &["2147483647 retries"],
     ),
     // Dangers that a line hides.
     (
@@ -251,11 +255,11 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
             "dfs.ha.fencing.methods.ns1.nn2 = sshfence",
         ],
         "fencing/ssh-alone",
-        &["an active nn2", "instead: dfs.ha.fencing.methods.ns1.nn2 = "],
+        &["active NameNode nn2", "instead: dfs.ha.fencing.methods.ns1.nn2 = "],
     ),
     (&["ha.zookeeper.session-timeout.ms = 10s"], "keys/not-a-number", &["without a unit"]),
     (&["ha.health-monitor.rpc-timeout.ms = 3000000000"], "keys/not-a-number", &["2147483648"]),
-    (&["zoo.tickTime = 2s"], "keys/not-a-number", &["tickTime = a whole number"]),
+    (&["zoo.tickTime = 2s"], "keys/not-a-number", &["Set tickTime to an integer"]),
     (
         &["ha.zookeeper.quorum = z1:2181 z2:2181\n z3:2181"],
         "failover/zookeeper-unreachable",
@@ -269,7 +273,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (
         &["!dfs.nameservices", "fs.defaultFS = hdfs://h1:8020"],
         "failover/one-namenode",
-        &["nobody reads or writes"],
+        &["all reads and writes fail"],
     ),
     (&["!dfs.namenode.name.dir"], "disks/temporary-directory", &["/tmp/hadoop-${user.name}/dfs"]),
     (
@@ -288,7 +292,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (
         &["dfs.namenode.http-address.ns1.nn1 = x:9870", "dfs.namenode.http-bind-host = 0.0.0.0"],
         "names/one-namenode-two-hosts",
-        &["gets no image"],
+        &["receives no fsimage"],
     ),
     (
         &["dfs.image.transfer.bandwidthPerSec = 1048576"],
@@ -303,12 +307,12 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (
         &["ha.zookeeper.quorum = z1:2181,z2:2181,z3:2181,x:2181"],
         "failover/zookeeper-strangers",
-        &["x: no server", "1/4 of its session"],
+        &["no server on x.", "1/4 of its session"],
     ),
     (
         &["!zoo.server.1", "!zoo.server.2", "!zoo.server.3"],
         "voters/servers-ignored",
-        &["each server stands alone", "server.1 = z1:2888:3888\nserver.2 = z2:"],
+        &["each server runs standalone", "server.1 = z1:2888:3888\nserver.2 = z2:"],
     ),
     (
         &["ha.zookeeper.quorum = z1:2191/hdfs"],
@@ -486,7 +490,10 @@ fn what_upstream_cannot_read_is_refused_or_lethal_and_nothing_else() {
 fn what_is_shared_by_a_slip_or_not_shared_is_told() {
     let words = Vocabulary::of(&Registry::builtin());
     let copied = "dfs.namenode.shared.edits.dir.ns1 = qjournal://j1:8485;j2:8485;j3:8485/ns2";
-    assert!(try_lines(&["NS2", copied], &words).is_err_and(|why| why.contains("journal already")));
+    assert!(
+        try_lines(&["NS2", copied], &words)
+            .is_err_and(|why| why.contains("already uses this journal"))
+    );
     let is_noted = |list| import_lines(&[list], &words).notes.concat().contains("shares no server");
     assert!(is_noted("ha.zookeeper.quorum.ns1.nn2 = y1:2181"));
     assert!(!is_noted("ha.zookeeper.quorum.ns1.nn2 = z2:2181"));

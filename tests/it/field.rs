@@ -128,7 +128,10 @@ const SHAPE: &[&str] = &[
 
 /// What Hadoop or ZooKeeper themselves refuse, and what is said of it.
 const REFUSED: &[(&str, &str)] = &[
-    ("45-three-on-one-port", "zoo.cfg:7:1: server.2: 192.168.5.10 has this port already"),
+    (
+        "45-three-on-one-port",
+        "zoo.cfg:7:1: server.2: another server on 192.168.5.10 already uses this port",
+    ),
     ("47-no-root-element", "core-site.xml:1:1: expected one <configuration>, found <property>"),
 ];
 

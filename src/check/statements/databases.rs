@@ -17,59 +17,58 @@ use crate::scenario::model::Placed;
 pub(super) const RELAY_LOG_LOST: Rule = Rule {
     id: "statements/relay-log-thrown-away",
     severity: Severity::Warning,
-    title: "the manager throws away what commits have waited for",
-    because: "a semi-synchronous commit waits until a replica has received it, not applied it; as \
-              shipped Orchestrator promotes that replica at once and resets it",
+    title: "database failover discards unapplied relay logs",
+    because: "a semi-synchronous commit waits for a replica to receive the transaction, not to \
+              apply it; by default Orchestrator promotes and resets that replica immediately",
 };
 pub(super) const ASYNCHRONOUS: Rule = Rule {
     id: "statements/commits-do-not-wait",
     severity: Severity::Warning,
-    title: "the database acknowledges what no replica has",
-    because: "a replica that is promoted lacks what it had not received; with semi-synchronous \
-              replication a commit waits for it, for rpl_semi_sync_master_timeout at most",
+    title: "database replication is asynchronous",
+    because: "a promoted replica lacks the transactions that it had not received; \
+              semi-synchronous commits wait for a replica, for up to rpl_semi_sync_master_timeout",
 };
 pub(super) const SOON_ALONE: Rule = Rule {
     id: "statements/commits-soon-alone",
     severity: Severity::Warning,
-    title: "commits stop waiting for a replica after a hiccup",
-    because: "after rpl_semi_sync_master_timeout without an answer of a replica nobody waits any \
-              more, and only the server's log says so; what is acknowledged then is on one disk \
-              (C19)",
+    title: "the semi-synchronous replication timeout is too short",
+    because: "after rpl_semi_sync_master_timeout the primary falls back to asynchronous \
+              replication without telling clients; later commits may exist on only one disk",
 };
 pub(super) const WRITES_AGAIN: Rule = Rule {
     id: "statements/old-primary-writes",
     severity: Severity::Warning,
-    title: "a primary that comes back accepts writes",
-    because: "a server starts as its my.cnf says, whoever took its place meanwhile; nobody stops \
-              those who still call it, and what they write is in one of two histories",
+    title: "a former primary accepts writes after a restart",
+    because: "a server starts with the read_only value in its my.cnf even if it has been \
+              replaced, so writes from clients that still use it make the databases diverge",
 };
 pub(super) const EVEN_GROUP: Rule = Rule {
     id: "statements/even-group",
     severity: Severity::Warning,
-    title: "an even number of database servers that vote",
-    because: "a group writes with a majority of its members: one more than an odd number tolerates \
-              no further loss, and two halves both stop",
+    title: "the number of voting database servers is even",
+    because: "writes need a majority of the group; an even size adds no fault tolerance, and a \
+              partition into equal halves stops both",
 };
 pub(super) const NO_READ_TIMEOUT: Rule = Rule {
     id: "statements/database-waited-for-ever",
     severity: Severity::Warning,
-    title: "Metastores wait for ever for a database that is gone",
-    because: "without socketTimeout in javax.jdo.option.ConnectionURL no driver stops waiting for \
-              an answer; with tcpKeepAlive Linux asks for the first time after two hours",
+    title: "the Metastore's JDBC URL has no socket timeout",
+    because: "without socketTimeout in javax.jdo.option.ConnectionURL the driver waits \
+              indefinitely; with tcpKeepAlive, Linux sends the first probe only after two hours",
 };
 pub(super) const NO_BACKUP: Rule = Rule {
     id: "statements/replicas-are-no-backup",
     severity: Severity::Note,
-    title: "replicas of a database, and nobody who takes backups",
-    because: "replicas copy a mistake at once; the way back from it, or from the loss of all \
-              disks, is a base backup and the archived log",
+    title: "the database has replicas but no backups",
+    because: "replicas apply a mistaken change immediately; recovering from it, or from the loss \
+              of all disks, needs a base backup and archived logs",
 };
 pub(super) const SESSIONS_STICK: Rule = Rule {
     id: "statements/sessions-stay-broken",
     severity: Severity::Note,
-    title: "a session that has lost its database may fail until its client is restarted",
-    because: "in Hive 4.0.1 a connection that breaks while the pool takes it back stays with its \
-              Thrift session, and no client leaves a Metastore that answers, be it with errors",
+    title: "Metastore sessions can stay broken after a DB failure",
+    because: "in Hive 4.0.1 a database connection that breaks while returning to the pool stays \
+              attached to its Thrift session, and clients do not reconnect on the resulting errors",
 };
 
 /// A replica's host may pause for so long and be none the worse.
@@ -109,11 +108,11 @@ pub(super) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
     let reads = design.reads(primary, SEMI_SYNC);
     let replica = databases.next().filter(|_| !waits(design, primary))?;
     let finding = Finding::about(&ASYNCHRONOUS, design.written(&reads)).says(
-        "When the primary is lost and the replica takes its place, the newest tables are gone \
-         although their clients were told that they are there.",
+        "If the primary fails and a replica is promoted, recently created tables are lost, \
+         although their creation was acknowledged.",
         format!(
-            "{SEMI_SYNC} = ON, and rpl_semi_sync_slave_enabled = ON, on all servers; MySQL needs \
-             a plugin for each"
+            "{SEMI_SYNC} = ON\nrpl_semi_sync_slave_enabled = ON\n(Set both on all servers. MySQL \
+             needs a plugin for each.)"
         ),
     );
     Some(finding.shown_by(hiccup(design, primary, replica).advice(vec![
@@ -127,7 +126,7 @@ fn hiccup(design: &Design<'_>, primary: &Placed, promoted: &Placed) -> Drill {
     let replicas = replicated(design).filter(|one| one.name != primary.name);
     let mut faults: Vec<_> = replicas.map(|one| fault("silence", &one.name, "10s", "7s")).collect();
     faults.extend([fault("power-loss", &primary.name, "15s", "never"), promotion(promoted, "18s")]);
-    let injury = "the replicas' hosts are silent for 7 s, and the primary's loses power meanwhile";
+    let injury = "the primary loses power while the replicas are isolated for 7 s";
     Drill::new(injury, Load::Tables, &faults, Shows::Forgotten)
 }
 
@@ -138,11 +137,11 @@ pub(super) fn no_backup(design: &Design<'_>) -> Option<Finding> {
     let is_alone = design.of_role("database-backup").next().is_none();
     (design.origin == Origin::Scenario && has_replica && is_alone).then(|| {
         let mistake = [admin("database-damage", &[], "10s")];
-        let injury = "a table loses its rows by mistake";
+        let injury = "the rows of a table are deleted by accident";
         let finding = Finding::missing(&NO_BACKUP, None).says(
-            "A DELETE without WHERE is at every replica within a second, and no server has the \
-             rows any more.",
-            "a database-backup on a host of its own, and a restore that is tried now and then",
+            "An accidental DELETE without WHERE reaches every replica within a second, leaving no \
+             copy of the rows.",
+            "Add the database-backup role on a separate host, and test restores regularly.",
         );
         finding.shown_by(Drill::new(injury, Load::Tables, &mistake, Shows::Forgotten))
     })
@@ -157,11 +156,11 @@ pub(super) fn soon_alone(design: &Design<'_>) -> Option<Finding> {
     let drill = hiccup(design, primary, replica);
     let finding = Finding::about(&SOON_ALONE, design.written(&reads)).says(
         format!(
-            "A replica that pauses for {} s is waited for no longer. If the primary is lost \
-             before it has caught up, the newest tables are gone.",
+            "If a replica pauses for {} s, replication becomes asynchronous. If the primary then \
+             fails before the replica catches up, recently created tables are lost.",
             seconds(patience)
         ),
-        format!("{} = 10000, and an alert on Rpl_semi_sync_master_status", design.name_of(&reads)),
+        format!("{} = 10000\n(Also alert on Rpl_semi_sync_master_status.)", design.name_of(&reads)),
     );
     Some(finding.shown_by(drill.advice(vec![format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000")])))
 }
@@ -174,14 +173,15 @@ pub(super) fn writes_again(design: &Design<'_>) -> Option<Finding> {
         return None;
     }
     let faults = [fault("kill", &primary.name, "10s", "30s"), promotion(replica, "20s")];
-    let injury = "the primary is killed, and started again when the replica has taken over";
+    let injury = "the primary is killed and restarts after the replica is promoted";
     let drill = Drill::new(injury, Load::Tables, &faults, Shows::TwoPrimaries);
     let finding = Finding::about(&WRITES_AGAIN, design.written(&reads)).says(
-        "After a failover the old primary is started again, and two servers accept writes. \
-         Tables made at the wrong one are gone when it is set up anew.",
+        "If the old primary restarts after a failover, two servers accept writes (split brain). \
+         Tables created on the old primary are lost when it is rebuilt as a replica.",
         format!(
-            "{READ_ONLY} = ON, on all servers; then somebody has to let a primary write that was \
-             only restarted: Orchestrator does with RecoverNonWriteableMaster"
+            "{READ_ONLY} = ON\n(Set this on all servers. A primary that restarts without a \
+             failover must then be made writable again; Orchestrator does this with \
+             RecoverNonWriteableMaster.)"
         ),
     );
     Some(finding.shown_by(drill.advice(vec![format!("config.mysql.{READ_ONLY}=ON")])))
@@ -195,13 +195,13 @@ pub(super) fn even_group(design: &Design<'_>) -> Option<Finding> {
     let members = said.value.split(',').filter(|member| !member.trim().is_empty()).count();
     (is_whole && members != 0 && members.is_multiple_of(2)).then(|| {
         let consequence = format!(
-            "If these are all who vote, {members} members tolerate {} lost, as {} do; cut into \
-             halves, nobody writes.",
+            "If this list includes all voters, the group of {members} survives the loss of {}, \
+             the same as a group of {}. A partition into equal halves stops all writes.",
             members / 2 - 1,
             members - 1
         );
         let finding = Finding::about(&EVEN_GROUP, Some(said));
-        let finding = finding.says(consequence, "one member more, or one less");
+        let finding = finding.says(consequence, "Add or remove one member.");
         let votes = |one: &&Placed| !design.reads(one, GROUP_NAME).text.is_empty();
         let voters: Vec<&Placed> = design.of_role("database").filter(votes).collect();
         if voters.len() != members {
@@ -239,8 +239,8 @@ pub(super) fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
         false => "jdbc:mysql://DATABASE/hive?socketTimeout=60000",
     };
     let finding = Finding::about(&NO_READ_TIMEOUT, design.written(&url)).says(
-        "When the primary's host hangs or is switched off, every call that waits for it waits on, \
-         and keeps its place in the pool, whoever has become the primary meanwhile.",
+        "If the primary's host hangs or loses power, Metastore calls in flight block indefinitely \
+         and hold their pooled connections, even after a replica is promoted.",
         format!("{DATABASE_URL} = {instead}"),
     );
     // Impatient clients leave such a Metastore, and begin anew elsewhere.
@@ -255,7 +255,7 @@ pub(super) fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
     if replicated(design).any(|one| one.name == replica.name) {
         faults.push(promotion(replica, "15s"));
     }
-    let injury = "the primary database hangs, is switched off and replaced";
+    let injury = "the primary database hangs, is powered off, and a replica is promoted";
     let drill = Drill::new(injury, Load::Tables, &faults, Shows::Trouble(PATIENCE_MAX));
     // A pool tests what nobody has used for half a second: busy clients are sure to meet the rest.
     let busy = "workload=[{service=\"hms-ddl\",clients=6,pace=\"100ms\"}]";
@@ -282,16 +282,20 @@ pub(super) fn sessions_stick(design: &Design<'_>) -> Option<Finding> {
     (is_mysql && is_as_shipped && is_endless).then(|| {
         let lost = "{kind=\"message-lost\",target=\"database\",message=\"MySql.set\",\
                     at=\"10s\",for=\"2s\"}";
-        let injury = "for 2 s connections to the database are reset just behind a commit";
+        let injury = "for 2 s, database connections are reset just after a commit";
         let drill = Drill::new(injury, Load::Tables, &[lost.to_string()], Shows::SomeWait);
         let finding = match design.written(&lifetime) {
             Some(said) => Finding::about(&SESSIONS_STICK, Some(said)),
             None => Finding::missing(&SESSIONS_STICK, design.written(&url)),
         };
         let finding = finding.says(
-            "When the database is restarted or replaced, a few in a hundred busy sessions fail \
-             all their calls from then on. Seen with Hive 4.0.1; other releases were not tried.",
-            format!("{} = {SOUND_LIFETIME}, in clients' files", design.name_of(&lifetime)),
+            "After a database restart or failover, a few percent of busy Metastore sessions fail \
+             every call until their client reconnects. This was observed on Hive 4.0.1; other \
+             releases were not tested.",
+            format!(
+                "{} = {SOUND_LIFETIME}\n(Set this on Metastore clients.)",
+                design.name_of(&lifetime)
+            ),
         );
         finding.shown_by(drill.advice(vec![format!("config.hive.{LIFETIME}={SOUND_LIFETIME}")]))
     })
@@ -305,16 +309,16 @@ pub(super) fn relay_log_lost(design: &Design<'_>) -> Option<Finding> {
     databases.next().filter(|_| waits(design, primary))?;
     let reads = design.reads(manager, DELAY);
     (reads.text == "false").then(|| {
-        let injury = "replicas are slow to apply, and the primary is killed";
+        let injury = "the primary is killed while the replicas lag";
         let killed = [fault("kill", &primary.name, "10s", "never")];
         let drill = Drill::new(injury, Load::Tables, &killed, Shows::Forgotten);
         let drill = drill.set("config.mysql.hadr.mysqld.apply-work=200".to_string());
         let finding = Finding::about(&RELAY_LOG_LOST, design.written(&reads)).says(
-            "When the primary is lost while its replicas lag, the tables that they have not yet \
-             applied are gone, although their clients were told that they are there.",
+            "If the primary fails while its replicas lag, transactions that they have received \
+             but not applied are lost, including acknowledged table creations.",
             format!(
-                "{DELAY} = true; a failover then waits for the lag, and among several replicas \
-                 of MariaDB it may be left to a person"
+                "{DELAY} = true\n(Failover then waits for the replica to catch up. With several \
+                 MariaDB replicas, an operator may have to complete it.)"
             ),
         );
         finding.shown_by(drill.advice(vec![format!("config.mysql.{DELAY}=true")]))

@@ -14,36 +14,37 @@ use crate::scenario::model::Placed;
 pub(super) const NO_REDISPATCH: Rule = Rule {
     id: "statements/no-redispatch",
     severity: Severity::Warning,
-    title: "a balancer that insists on a dead server",
-    because: "until its checks have failed HAProxy gives clients to a dead server and tries that \
-              one again; with option redispatch the next attempt goes to another",
+    title: "HAProxy retries the same failed server",
+    because: "until health checks mark a server DOWN, HAProxy sends connections and their retries \
+              to it; with option redispatch a retry goes to another server",
 };
 pub(super) const NAME_KEPT: Rule = Rule {
     id: "statements/name-kept-for-ever",
     severity: Severity::Warning,
-    title: "clients never look the Metastore's name up again",
-    because: "with networkaddress.cache.ttl = -1, as with a security manager, a JVM keeps an \
-              address until it ends, however short the record's life is (C11)",
+    title: "clients cache the Metastore's IP address forever",
+    because: "with networkaddress.cache.ttl = -1, the default under a security manager, a JVM \
+              caches an address until it exits, regardless of the DNS record's TTL",
 };
 pub(super) const UNCHECKED: Rule = Rule {
     id: "statements/unchecked-servers",
     severity: Severity::Warning,
-    title: "a balancer that checks nobody",
-    because: "HAProxy checks a server only if its line says check; else it is never taken for down",
+    title: "HAProxy health checks are disabled",
+    because: "HAProxy checks a server only if its server line has the check option; otherwise it \
+              never marks the server DOWN",
 };
 pub(super) const RARE_CHECKS: Rule = Rule {
     id: "statements/rare-checks",
     severity: Severity::Warning,
-    title: "a dead Metastore gets clients for a minute",
-    because: "keepalived looks at a real server every delay_loop, by stock 60 s, and LVS retries \
-              nothing: until then clients are led there, and wlc prefers whoever has fewest",
+    title: "the keepalived health check interval is too long",
+    because: "keepalived checks each real server every delay_loop (default 60 s); LVS does not \
+              retry, and its wlc scheduler prefers the server with the fewest connections",
 };
 pub(super) const DROPPED: Rule = Rule {
     id: "statements/dropped-without-a-word",
     severity: Severity::Warning,
-    title: "clients of a Metastore that was taken out are not told",
-    because: "with net.ipv4.vs.expire_nodest_conn = 0, as by stock, a director drops what they \
-              send; with 1 it resets their connections",
+    title: "LVS silently drops traffic to a removed Metastore",
+    because: "with the default net.ipv4.vs.expire_nodest_conn = 0, the director drops packets for \
+              a removed server; with 1 it resets the connections",
 };
 
 /// Longer than that no dead server should get clients.
@@ -86,13 +87,14 @@ pub(super) fn no_redispatch(design: &Design<'_>) -> Option<Finding> {
     let redispatch = design.reads(proxy, "redispatch");
     let [metastore, _, ..] = in_turn(design, proxy)[..] else { return None };
     (redispatch.text != "yes").then(|| {
-        let injury = "a Metastore's process is killed, and clients come that do not try again";
+        let injury = "a Metastore is killed, and clients connect with retries disabled";
         let faults = lost_before_clients_come("kill", metastore, 0);
         let drill = Drill::new(injury, Load::Tables, &faults, Shows::FailedCalls);
         let drill = drill.set("override.hms-client.metastore.failure.retries=0".to_string());
         let finding = Finding::about(&NO_REDISPATCH, design.written(&redispatch)).says(
-            "When a Metastore dies, clients that the balancer still gives to it lose an attempt, \
-             and fail if it was their last, although another one would serve them.",
+            "If a Metastore dies, each client that HAProxy still routes to it uses up one \
+             attempt. A client with no retries left fails, although another Metastore is \
+             available.",
             "option redispatch",
         );
         finding.shown_by(drill.advice(vec![format!("override.{}.redispatch=yes", proxy.role)]))
@@ -106,7 +108,7 @@ pub(super) fn unchecked(design: &Design<'_>) -> Option<Finding> {
     let mut checks = proxies.map(|proxy| (proxy, design.reads(proxy, "check")));
     let (proxy, checks) = checks.find(|(_, checks)| checks.text == "no")?;
     let finding = Finding::about(&UNCHECKED, design.written(&checks)).says(
-        "A dead server goes on to get its share of the clients until a person takes it out.",
+        "A failed server keeps receiving its share of connections until an operator removes it.",
         "server NAME HOST:PORT check inter 2s fall 3 rise 2",
     );
     let metastores = in_turn(design, proxy);
@@ -115,7 +117,7 @@ pub(super) fn unchecked(design: &Design<'_>) -> Option<Finding> {
         return Some(finding);
     };
     let faults = lost_before_clients_come("silence", lost, 30);
-    let injury = "a Metastore's host is silent, and 30 s later clients come";
+    let injury = "a Metastore's host is isolated, and clients connect 30 s later";
     let drill =
         Drill::new(injury, Load::Tables, &faults, Shows::Trouble(SimDuration::from_secs(1)));
     Some(finding.shown_by(drill.advice(vec![format!("override.{}.check=yes", proxy.role)])))
@@ -133,8 +135,8 @@ pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
     if let Some(span) = looks.span.filter(|span| DELAY_LOOP_MAX < *span) {
         let finding = Finding::about(&RARE_CHECKS, design.written(&looks)).says(
             format!(
-                "When a Metastore dies, it may get clients for {} s more. They are refused or \
-                 wait, although another one would serve them.",
+                "If a Metastore dies, LVS may route connections to it for another {} s. They are \
+                 refused or hang, although another Metastore is available.",
                 seconds(span)
             ),
             "delay_loop 5",
@@ -146,9 +148,9 @@ pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
         return found;
     }
     let finding = Finding::about(&DROPPED, design.written(&expires)).says(
-        "When a Metastore's host is lost, whoever was talking to it waits for its own time-out, \
-         long after keepalived has taken that host out.",
-        format!("sysctl {EXPIRE}=1, on the directors"),
+        "If a Metastore's host fails, its clients wait for their own timeout, long after \
+         keepalived has removed the host.",
+        format!("Run `sysctl {EXPIRE}=1` on the LVS directors."),
     );
     let patience = design.reads(metastore, SOCKET_TIMEOUT).span;
     if patience.is_none_or(|span| span <= PATIENCE_MAX) {
@@ -156,7 +158,7 @@ pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
         return found;
     }
     let silent = [fault("silence", "busiest-metastore", "10s", "never")];
-    let injury = "a Metastore's host is silent";
+    let injury = "a Metastore's host is isolated";
     let drill = Drill::new(injury, Load::Tables, &silent, Shows::Trouble(PATIENCE_MAX));
     let advice = vec![format!("config.keepalived.{}=1", quoted(EXPIRE))];
     found.push(finding.shown_by(drill.advice(advice)));
@@ -170,7 +172,7 @@ fn dies_after_a_check(metastore: &str, delay_loop: SimDuration) -> Drill {
         kill("at=\"10s\",until={note=\"lvs/down\"}"),
         kill("on={note=\"lvs/up\"},until=\"never\""),
     ];
-    let injury = "a Metastore dies just after a check";
+    let injury = "a Metastore dies just after a health check";
     let loops = |count| quoted(&format!("{}ms", delay_loop.times(count).as_millis()));
     Drill::new(injury, Load::Tables, &faults, Shows::DeadKept(delay_loop))
         .set(format!("run.warm_up={}", loops(2)))
@@ -184,13 +186,13 @@ pub(super) fn name_kept(design: &Design<'_>) -> Option<Finding> {
     door(design, "metastore-name")?;
     let reads = design.reads(design.of_role("metastore").next()?, CACHE);
     let killed = [fault("kill", "busiest-metastore", "10s", "never")];
-    let injury = "the Metastore to which the name leads is killed";
+    let injury = "the Metastore that the DNS name points to is killed";
     let drill = Drill::new(injury, Load::Tables, &killed, Shows::Outage);
     let advice = vec![format!("config.hive.{CACHE}=30")];
     let finding = Finding::about(&NAME_KEPT, design.written(&reads)).says(
-        "When the name moves to another Metastore, every client that was there before goes on to \
-         call the old one, until it is restarted.",
-        format!("{CACHE} = 30, in the JVM's java.security"),
+        "After the DNS name moves to another Metastore, running clients keep using the old \
+         address until they are restarted.",
+        format!("{CACHE} = 30\n(Set this in the JVM's java.security file.)"),
     );
     (reads.text == "-1").then(|| finding.shown_by(drill.advice(advice)))
 }

@@ -20,55 +20,55 @@ use crate::scenario::Said;
 const ONE_METASTORE: Rule = Rule {
     id: "statements/one-metastore",
     severity: Severity::Warning,
-    title: "one Metastore, and none to take over",
-    because: "all Metastores before one database serve at once, and a client tries the next one by \
-              itself",
+    title: "there is only one Metastore",
+    because: "Metastores that share a database are all active, so with a second one clients fail \
+              over automatically",
 };
 const ONE_DATABASE: Rule = Rule {
     id: "statements/one-database",
     severity: Severity::Warning,
-    title: "one database, and none to take over",
-    because: "a Metastore keeps nothing itself: its database is what all of them wait for",
+    title: "the Metastore database has no replica",
+    because: "Metastores are stateless, and all of them depend on the database",
 };
 const PATIENT: Rule = Rule {
     id: "statements/patient-clients",
     severity: Severity::Warning,
-    title: "clients wait for a silent Metastore for minutes",
-    because: "a client leaves a Metastore that does not answer after \
-              metastore.client.socket.timeout, by stock ten minutes",
+    title: "clients wait minutes for an unresponsive Metastore",
+    because: "a client tries another Metastore only after metastore.client.socket.timeout \
+              (default 10 minutes)",
 };
 const SOUGHT_ANEW: Rule = Rule {
     id: "statements/namenode-sought-anew",
     severity: Severity::Note,
-    title: "each new table looks for the active NameNode anew",
-    because: "a Metastore closes its client's file system after every call (TUGIBasedProcessor), \
-              and a new one waits ipc.client.connect.timeout for each silent host that it tries",
+    title: "Metastores do not remember which NameNode is active",
+    because: "a Metastore closes the user's FileSystem after every call (TUGIBasedProcessor), and \
+              each new one waits ipc.client.connect.timeout for an unreachable NameNode",
 };
 const LOCKS_KEPT: Rule = Rule {
     id: "statements/locks-kept-for-ever",
     severity: Severity::Warning,
-    title: "nobody takes its locks from a writer that is gone",
-    because: "silent transactions are aborted by AcidHouseKeeperService, which a Metastore of \
-              Hive 4 runs only with metastore.housekeeping.threads.on",
+    title: "table locks of failed writers are never released",
+    because: "AcidHouseKeeperService aborts timed-out transactions, but a Hive 4 Metastore runs \
+              it only if metastore.housekeeping.threads.on is true",
 };
 const ONE_CATALOGD: Rule = Rule {
     id: "statements/one-catalogd",
     severity: Severity::Warning,
-    title: "one catalogd, and none to take over",
-    because: "every statement that changes a table goes through the catalogd; of two, the \
-              statestored makes the other one active after ten missed heartbeats",
+    title: "the Impala catalogd has no standby",
+    because: "every statement that changes a table needs the catalogd; if there is a standby, the \
+              statestored promotes it after ten missed heartbeats",
 };
 const ONE_STATESTORED: Rule = Rule {
     id: "statements/one-statestored",
     severity: Severity::Note,
-    title: "one statestored",
-    because: "queries go on without it, but nobody hears of daemons that come or go, and no other \
-              catalogd becomes active",
+    title: "the Impala statestored has no standby",
+    because: "queries continue without the statestored, but membership updates and catalogd \
+              failover stop",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "statements",
-    about: "what a query or a table needs beside HDFS",
+    about: "the Hive Metastore, its database and load balancers, and Impala",
     rules: &[
         &ONE_METASTORE,
         &ONE_DATABASE,
@@ -114,12 +114,12 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     // Where an operator's files name none, one stands in.
     let is_named = |keys| design.origin == Origin::Scenario || design.first_of(keys).is_some();
     if count("metastore") == 1 && is_named(&URIS) {
-        let injury = "the only Metastore's process is killed";
+        let injury = "the only Metastore is killed";
         let killed = [fault("kill", "busiest-metastore", "10s", "never")];
         let drill = Drill::new(injury, Load::Tables, &killed, Shows::Outage);
         let finding = Finding::about(&ONE_METASTORE, design.first_of(&URIS)).says(
-            "While it is down no table can be made, altered or looked up.",
-            format!("{} = thrift://ONE:9083,thrift://ANOTHER:9083", URIS[1]),
+            "While the Metastore is down, tables cannot be created, altered or looked up.",
+            format!("{} = thrift://HOST1:9083,thrift://HOST2:9083", URIS[1]),
         );
         let advice = vec![another(design, "metastore")];
         found.push(finding.shown_by(drill.advice(advice)));
@@ -128,12 +128,12 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     if is_alone && 0 < count("metastore") && is_named(&[DATABASE_URL]) {
         // Patroni starts a server again that was only killed.
         let lost = [fault("power-loss", "database", "10s", "never")];
-        let drill = Drill::new("the database's host is lost", Load::Tables, &lost, Shows::Outage);
+        let drill = Drill::new("the database host loses power", Load::Tables, &lost, Shows::Outage);
         let beside = design.first_of(&[DATABASE_URL]);
         let finding = Finding::about(&ONE_DATABASE, beside).says(
-            "While it is down every Metastore fails, however many there are. If its disks are \
-             lost, so is every table's definition since the last backup.",
-            "a replica, and somebody who promotes it: Orchestrator, MHA, a person with a runbook",
+            "While the database is down, every Metastore fails. If its disks are lost, all \
+             changes to table definitions since the last backup are lost too.",
+            "Add a replica and a way to promote it: Orchestrator, MHA or a manual runbook.",
         );
         found.push(finding.shown_by(drill));
     }
@@ -160,12 +160,12 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found.extend(successors::all_barred(design));
     found.extend(successors::left_out(design));
     if count("catalogd") == 1 {
-        let injury = "the only catalogd's process is killed";
+        let injury = "the only catalogd is killed";
         let killed = [fault("kill", "active-catalogd", "10s", "never")];
         let drill = Drill::new(injury, Load::Ddl, &killed, Shows::Outage);
         let finding = Finding::missing(&ONE_CATALOGD, flag(design, "catalog_service_host")).says(
-            "While it is down every CREATE, ALTER and INSERT fails; queries go on.",
-            "a second catalogd, and --enable_catalogd_ha on all",
+            "While the catalogd is down, every CREATE, ALTER and INSERT fails. Queries continue.",
+            "Add a second catalogd and set --enable_catalogd_ha on all daemons.",
         );
         let advice = vec![another(design, "catalogd")];
         found.push(finding.shown_by(drill.advice(advice)));
@@ -183,9 +183,9 @@ fn flag<'a>(design: &Design<'a>, name: &str) -> Option<&'a Said> {
 
 fn one_statestored(design: &Design<'_>) -> Finding {
     let finding = Finding::missing(&ONE_STATESTORED, flag(design, "state_store_host")).says(
-        "While it is down no Impala daemon that starts serves anybody, and nobody hears of one \
-         that dies.",
-        "a second statestored, and --enable_statestored_ha on all",
+        "While the statestored is down, newly started Impala daemons cannot serve queries, and \
+         failed daemons are not removed from the cluster membership.",
+        "Add a second statestored and set --enable_statestored_ha on all daemons.",
     );
     let mut faults = vec![fault("kill", "active-statestored", "10s", "never")];
     faults.extend(design.of_role("impalad").map(|one| fault("kill", &one.name, "70s", "5s")));
@@ -214,7 +214,7 @@ fn patient(design: &Design<'_>) -> Option<Finding> {
         fault("stop", "busiest-metastore", "10s", "never"),
         fault("silence", "busiest-metastore", "11s", "never"),
     ];
-    let injury = "a Metastore's host falls silent with calls under way";
+    let injury = "a Metastore's host is isolated while calls are in flight";
     let drill = Drill::new(
         injury,
         Load::Tables,
@@ -222,17 +222,15 @@ fn patient(design: &Design<'_>) -> Option<Finding> {
         Shows::Trouble(patience.min(PATIENCE_MAX.times(2))),
     );
     let waits = match patience {
-        SimDuration::MAX => "without a limit before it".to_string(),
-        _ => format!("for {} s before it", seconds(patience)),
+        SimDuration::MAX => "indefinitely instead of".to_string(),
+        _ => format!("for {} s before", seconds(patience)),
     };
     let finding = Finding::about(&PATIENT, design.written(&reads)).says(
+        format!("If a Metastore's host fails, its clients wait {waits} trying another Metastore."),
         format!(
-            "When a Metastore's host is lost, whoever was talking to it waits {waits} tries the \
-             other one. Take more than your longest call, and in clients' files only: a Metastore \
-             that reads it gives its own calls up after so long."
-        ),
-        format!(
-            "{} = {SOUND_TIMEOUT}\n{CONNECT_TIMEOUT} = {SOUND_CONNECT}",
+            "{} = {SOUND_TIMEOUT}\n{CONNECT_TIMEOUT} = {SOUND_CONNECT}\n(Choose a socket timeout \
+             longer than your slowest call. Set it on clients only, because a Metastore also uses \
+             it as the deadline for its own calls.)",
             design.name_of(&reads)
         ),
     );
@@ -254,14 +252,15 @@ fn sought_anew(design: &Design<'_>) -> Option<Finding> {
         || design.reads(first, PROVIDER).text.ends_with("RequestHedgingProxyProvider");
     (as_user.text == "true" && !hedges).then(|| {
         let silent = [fault("silence", &first.name, "10s", "never")];
-        let injury = "a NameNode's host is silent";
+        let injury = "a NameNode's host is isolated";
         let drill = Drill::new(injury, Load::Tables, &silent, Shows::Trouble(FOR_GOOD));
         let finding = Finding::about(&SOUGHT_ANEW, design.written(&as_user)).says(
-            "For as long as a NameNode's host is silent, also after the failover, every table or \
-             partition whose Metastore asks there first waits for a time-out, by stock 20 s.",
+            "While a NameNode's host is unreachable, even after failover, creating a table or \
+             partition waits for a connect timeout (20 s by default) whenever the Metastore tries \
+             that NameNode first.",
             format!(
-                "{PROVIDER}.{} = {PACKAGE}.RequestHedgingProxyProvider, in the Metastores' \
-                 own file",
+                "{PROVIDER}.{} = {PACKAGE}.RequestHedgingProxyProvider\n(Set this in the \
+                 Metastores' own configuration.)",
                 first.group.as_deref().unwrap_or("NAMESERVICE")
             ),
         );
@@ -283,13 +282,16 @@ fn locks_kept(design: &Design<'_>) -> Option<Finding> {
     ((manager.is_some() || locks) && !is_looked_after).then(|| {
         let silent = "{kind=\"silence\",target=\"actor\",on={mark=\"hive/table-locked\"},\
                       until=\"never\"}";
-        let injury = "a writer's host is lost while it has a table locked";
+        let injury = "a writer's host is isolated while it holds a table lock";
         let drill = Drill::new(injury, Load::Inserts, &[silent.to_string()], Shows::Outage);
         let drill = drill.set("run.horizon=15m".to_string()).set("run.noticeable=60s".to_string());
         let finding = Finding::about(&LOCKS_KEPT, design.written(&threads).or(manager)).says(
-            "When a session's host is lost in a statement, whoever needs its table waits until a \
-             person aborts that transaction. In Hive 3 the key is hive.compactor.initiator.on.",
-            format!("{} = true", design.name_of(&threads)),
+            "If a client's host fails during a statement, other statements on that table block \
+             until an operator aborts the transaction.",
+            format!(
+                "{} = true\n(In Hive 3 the key is hive.compactor.initiator.on.)",
+                design.name_of(&threads)
+            ),
         );
         finding.shown_by(drill.advice(vec![format!("config.hive.{THREADS}=true")]))
     })

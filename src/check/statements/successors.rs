@@ -15,15 +15,16 @@ use crate::scenario::said::Reads;
 pub(super) const ALL_BARRED: Rule = Rule {
     id: "statements/nobody-to-promote",
     severity: Severity::Warning,
-    title: "tags bar every copy of the database from taking over",
-    because: "Patroni promotes no member with nofailover or a failover_priority of 0, and in \
-              synchronous_mode none with nosync",
+    title: "Patroni tags prevent every replica from being promoted",
+    because: "Patroni never promotes a member with nofailover or a failover_priority of 0, or, in \
+              synchronous_mode, a member with nosync",
 };
 pub(super) const LEFT_OUT: Rule = Rule {
     id: "statements/successor-not-in-address",
     severity: Severity::Warning,
-    title: "a database may take over that the Metastores do not know",
-    because: "a driver tries the hosts of javax.jdo.option.ConnectionURL, whoever is promoted",
+    title: "the JDBC URL omits a possible primary",
+    because: "the driver connects only to the hosts in javax.jdo.option.ConnectionURL, regardless \
+              of which server is promoted",
 };
 
 const NOFAILOVER: &str = "tags.nofailover";
@@ -96,7 +97,7 @@ fn patroni_lost(design: &Design<'_>, primary: &Placed, mut advice: Vec<String>) 
     advice.extend([calls_all(), url]);
     let killed = ["patroni@primary-database", "primary-database"];
     let faults = killed.map(|whom| fault("kill", whom, "10s", "never"));
-    let injury = "the primary database and its Patroni are killed";
+    let injury = "the primary database and its Patroni agent are killed";
     Some(Drill::new(injury, Load::Tables, &faults, Shows::Outage).advice(advice))
 }
 
@@ -114,11 +115,11 @@ pub(super) fn all_barred(design: &Design<'_>) -> Option<Finding> {
     let own = design.all_of(&tag.name).find(|said| said.only.as_ref() == Some(&copy.name));
     let finding = Finding::about(&ALL_BARRED, own.or_else(|| design.written(tag))).says(
         format!(
-            "If these are all members, nobody takes over when {} is lost: every Metastore fails \
-             until a person acts.",
+            "Unless the cluster has other members, no replica is promoted when {} fails. Every \
+             Metastore then fails until an operator intervenes.",
             design.host(primary)
         ),
-        format!("{NOFAILOVER} = false and {NOSYNC} = false, on {}", design.host(copy)),
+        format!("{NOFAILOVER} = false\n{NOSYNC} = false\n(Set both on {}.)", design.host(copy)),
     );
     // In a run that begins with the change, these two may have each other's parts.
     let free = |one: &Placed| [NOFAILOVER, NOSYNC].map(|tag| tagged(one, tag, false));
@@ -140,15 +141,18 @@ pub(super) fn left_out(design: &Design<'_>) -> Option<Finding> {
     let hosts = Vec::from_iter(unknown.iter().copied().map(host)).join(" or ");
     let finds_primary = match has_patroni(primary) {
         true => SEEKS_PRIMARY,
-        false => "options by which your driver writes to another than the first",
+        false => "the driver options that allow writes to a host other than the first",
     };
     let said = design.first_of(&[DATABASE_URL]).or_else(|| design.written(&called));
     let finding = Finding::about(&LEFT_OUT, said).says(
         format!(
-            "While {hosts} is the primary, the database is well and every Metastore fails, unless \
-             a name in this address follows the primary."
+            "While {hosts} is the primary, every Metastore fails although the database is \
+             healthy. This does not apply if a host name in the URL always resolves to the current \
+             primary."
         ),
-        format!("a balancer in {DATABASE_URL}; or all servers, and {finds_primary}"),
+        format!(
+            "Point {DATABASE_URL} at a load balancer, or list all servers and add {finds_primary}."
+        ),
     );
     let drill = if has_patroni(primary) {
         let losers = known.iter().skip(1).map(|copy| tagged(copy, NOFAILOVER, true));
@@ -159,7 +163,7 @@ pub(super) fn left_out(design: &Design<'_>) -> Option<Finding> {
             let is_by_hand = replicated(design).any(|one| one.name == successor.name);
             let mut faults = Vec::from_iter(is_by_hand.then(|| promotion(successor, "11s")));
             faults.push(fault("kill", &primary.name, "10s", "never"));
-            let injury = "the primary database is killed, and another takes over";
+            let injury = "the primary database is killed, and a replica is promoted";
             Drill::new(injury, Load::Tables, &faults, Shows::Outage).advice(vec![calls_all()])
         })
     };

@@ -41,96 +41,96 @@ const BOOTSTRAP_BANDWIDTH: &str = "dfs.image.transfer-bootstrap-standby.bandwidt
 const OUTSIDE: Rule = Rule {
     id: "timeouts/session-out-of-range",
     severity: Severity::Warning,
-    title: "ZooKeeper does not grant the session that is asked for",
-    because: "a server grants between minSessionTimeout and maxSessionTimeout, by stock 2 and 20 \
-              ticks",
+    title: "the ZooKeeper session timeout is out of range",
+    because: "the server clamps the requested timeout between minSessionTimeout and \
+              maxSessionTimeout, by default 2 and 20 ticks",
 };
 const OF_HADOOP_2: Rule = Rule {
     id: "timeouts/session-of-hadoop-2",
     severity: Severity::Note,
-    title: "a stock session that differs between releases, and is not granted in one",
-    because: "where nothing is set, Hadoop 2 asks for 5 s and Hadoop 3 for 10 s; a server grants \
+    title: "Hadoop 2's default session timeout is out of range",
+    because: "by default Hadoop 2 requests 5 s and Hadoop 3 requests 10 s; the server grants \
               between 2 and 20 ticks",
 };
 const SHORT: Rule = Rule {
     id: "timeouts/session-short",
     severity: Severity::Warning,
-    title: "a session shorter than a pause",
-    because: "a controller that is silent for its session has lost the lock, whether it is dead or \
-              its host was busy (C06)",
+    title: "the ZooKeeper session timeout is too short",
+    because: "a failover controller loses the lock when its session expires, even if its host was \
+              only paused",
 };
 const SLOW: Rule = Rule {
     id: "timeouts/session-long",
     severity: Severity::Warning,
-    title: "a lost host keeps the lock for minutes",
-    because: "a controller that dies with its host says nothing; nobody takes over before its \
-              session has ended",
+    title: "a long ZooKeeper session timeout delays failover",
+    because: "after a host failure, the failover controller's lock is not released until its \
+              session expires",
 };
 const LONG: Rule = Rule {
     id: "timeouts/session-unlimited",
     severity: Severity::Note,
-    title: "locks of the dead may live for long",
-    because: "a client that dies keeps its ephemeral nodes for as long as it asked for, up to \
-              maxSessionTimeout",
+    title: "maxSessionTimeout lets dead clients hold locks too long",
+    because: "a dead client's ephemeral znodes remain for the session timeout that it requested, \
+              up to maxSessionTimeout",
 };
 const HEALTH_SHORT: Rule = Rule {
     id: "timeouts/health-check-short",
     severity: Severity::Warning,
-    title: "a health check that does not wait for a busy NameNode",
-    because: "a collection of garbage or a held lock looks like death from outside (C07)",
+    title: "the NameNode health check timeout is too short",
+    because: "a health check cannot distinguish a GC pause or lock contention from a failure",
 };
 const HEALTH_ENDLESS: Rule = Rule {
     id: "timeouts/health-check-endless",
     severity: Severity::Lethal,
-    title: "a health check that waits for ever",
-    because: "0 is no limit: the kernel of a NameNode that hangs keeps the connection, and its \
-              controller the lock (HealthMonitor, ipc.Client)",
+    title: "the NameNode health check has no timeout",
+    because: "0 disables the timeout; the TCP connection to a hung NameNode stays open, so its \
+              failover controller keeps the lock (HealthMonitor, ipc.Client)",
 };
 const HEALTH_RARE: Rule = Rule {
     id: "timeouts/health-check-rare",
     severity: Severity::Warning,
-    title: "a dead NameNode is noticed late",
-    because: "its controller lives and keeps the lock; between two checks it sleeps \
-              (HealthMonitor)",
+    title: "the NameNode health check interval is too long",
+    because: "the failover controller of a dead NameNode keeps the lock until its next health \
+              check (HealthMonitor)",
 };
 const CALL_SHORT: Rule = Rule {
     id: "timeouts/journal-call-short",
     severity: Severity::Warning,
-    title: "a NameNode that ends itself when it takes over from slow journals",
-    because: "each step of a takeover has a limit of its own, and without a majority in time the \
-              shared journal has failed (QuorumJournalManager)",
+    title: "a JournalNode timeout used in failover is too short",
+    because: "each step of edit log recovery has its own timeout, and the NameNode exits if a \
+              quorum does not respond in time (QuorumJournalManager)",
 };
 const WRITE_SHORT: Rule = Rule {
     id: "timeouts/journal-write-short",
     severity: Severity::Warning,
-    title: "a NameNode that ends itself at the first pause of the journals",
-    because: "an edit without a majority in time is fatal to the NameNode (C07)",
+    title: "the JournalNode write timeout is too short",
+    because: "the NameNode exits if a quorum does not acknowledge an edit in time",
 };
 const ORDER: Rule = Rule {
     id: "timeouts/rpc-before-journal",
     severity: Severity::Warning,
-    title: "calls to the journals end before the patience for them does",
-    because: "the RPC time-out counts for a NameNode's calls to JournalNodes as well; when it \
-              fails them, there is nothing left to wait for (C07)",
+    title: "the RPC timeout is shorter than a JournalNode timeout",
+    because: "the RPC timeout also applies to a NameNode's calls to JournalNodes, so it fails \
+              them before the longer dfs.qjournal timeout expires",
 };
 const RETRY_SLOW: Rule = Rule {
     id: "timeouts/retry-slow",
     severity: Severity::Warning,
-    title: "every refused connection waits long for its repeat",
-    because: "the pause is fixed; a failover spends it once on the dead NameNode before fencing, \
-              and a writer on each JournalNode that is down",
+    title: "the connection retry interval is too long",
+    because: "failover waits one full interval for the dead NameNode before fencing, and the edit \
+              log writer waits for each JournalNode that is down",
 };
 const IMAGE_SLOW: Rule = Rule {
     id: "timeouts/image-slow",
     severity: Severity::Warning,
-    title: "images travel slowly",
-    because: "checkpoints and the return of a NameNode wait for the copy, each at a rate of its \
-              own, and images grow with the namespace (ImageServlet, C20)",
+    title: "the fsimage transfer bandwidth is too low",
+    because: "checkpoints and standby bootstrap each copy the fsimage under their own bandwidth \
+              limit, and the fsimage grows with the namespace (ImageServlet)",
 };
 
 pub(super) const FAMILY: Family = Family {
     name: "timeouts",
-    about: "limits that fire too early, too late, or in the wrong order",
+    about: "timeouts that expire too early, too late or in the wrong order",
     rules: &[
         &OUTSIDE,
         &OF_HADOOP_2,
@@ -248,7 +248,7 @@ impl View<'_> {
     }
 
     fn freeze(&self, span: SimDuration, shows: Shows) -> Drill {
-        let injury = format!("the active NameNode's host stands still for {} s", seconds(span));
+        let injury = format!("the active NameNode's host freezes for {} s", seconds(span));
         self.drill(&injury, fault("freeze", "active-namenode", "10s", &format!("{span}s")), shows)
     }
 
@@ -278,18 +278,18 @@ impl View<'_> {
             let server = self.design.of_role("zookeeper").next()?;
             let is_assumed = self.design.reads(server, "tickTime").stock;
             let zoo = match is_assumed && self.design.origin != Origin::Scenario {
-                true => " (if a tick is 2 s, as in zoo_sample.cfg)",
+                true => " (assuming a tickTime of 2 s, as in zoo_sample.cfg)",
                 false => "",
             };
             let or = match asked < given {
                 true => "",
-                false => ", or a larger maxSessionTimeout in zoo.cfg",
+                false => "\n(Alternatively, raise maxSessionTimeout in zoo.cfg.)",
             };
             let (asked_s, given_s) = (seconds(asked), seconds(given));
             let finding = Finding::about(&OUTSIDE, said).says(
                 format!(
-                    "{asked_s} s are asked for, {given_s} s are granted{zoo}. A dead host is \
-                     noticed after {given_s} s, give or take a third."
+                    "The failover controller requests {asked_s} s, but ZooKeeper grants {given_s} \
+                     s{zoo}. A host failure is detected after {given_s} s, plus or minus a third."
                 ),
                 format!("{} = {better}{or}", self.design.name_of(&reads)),
             );
@@ -322,13 +322,16 @@ impl View<'_> {
         let mut instead = format!("{} = {millis}", self.design.name_of(reads));
         let mut advice = vec![hadoop(&reads.name, &millis)];
         if most < enough {
-            instead.push_str(&format!("\nmaxSessionTimeout = {millis}, in zoo.cfg"));
+            instead.push_str(&format!(
+                "\nmaxSessionTimeout = {millis}\n(Set maxSessionTimeout in zoo.cfg.)"
+            ));
             advice.push(zookeeper("maxSessionTimeout", &millis));
         }
         let finding = Finding::about(&SHORT, said).says(
             format!(
-                "When the active NameNode's host stands still for more than {} s (a snapshot, a \
-                 migration, a busy disk), a healthy NameNode is fenced and replaced.",
+                "If the active NameNode's host freezes for more than {} s (VM snapshot, live \
+                 migration, busy disk), a healthy NameNode is fenced and an unnecessary failover \
+                 follows.",
                 seconds(given.scaled(2, 3))
             ),
             instead,
@@ -347,8 +350,8 @@ impl View<'_> {
         let better = SESSION_STOCK.max(least).as_millis().to_string();
         let finding = Finding::about(&SLOW, self.design.written(&reads)).says(
             format!(
-                "When the active NameNode's host is lost, nobody is served for {} s, give or take \
-                 a third, before a failover begins.",
+                "If the active NameNode's host fails, HDFS is unavailable for {} s, plus or minus \
+                 a third, before failover begins.",
                 seconds(given)
             ),
             format!("{} = {better}", self.design.name_of(&reads)),
@@ -372,8 +375,9 @@ impl View<'_> {
         }
         let finding = Finding::about(&OF_HADOOP_2, Some(range)).says(
             format!(
-                "{SESSION} is not set. If this is Hadoop 2, 5 s are asked for and {} s are \
-                 granted: a dead host is noticed after that, give or take a third.",
+                "{SESSION} is not set. On Hadoop 2 the failover controller requests 5 s, but \
+                 ZooKeeper grants {} s. Detecting a host failure takes that long, plus or minus a \
+                 third.",
                 seconds(given)
             ),
             format!("{SESSION} = 10000"),
@@ -388,7 +392,7 @@ impl View<'_> {
         let span = reads.span.filter(|span| *span < HEALTH_LEAST && !reads.stock)?;
         let (rule, consequence, drill) = if span.is_zero() {
             let fault = fault("stop", "active-namenode", "10s", "never");
-            let says = "An active NameNode that hangs is never replaced.".to_string();
+            let says = "If the active NameNode hangs, failover never starts.".to_string();
             (
                 &HEALTH_ENDLESS,
                 says,
@@ -396,11 +400,11 @@ impl View<'_> {
             )
         } else {
             let pause = span.saturating_add(s(3));
-            let injury = format!("the active NameNode collects garbage for {} s", seconds(pause));
+            let injury = format!("the active NameNode has a GC pause of {} s", seconds(pause));
             let fault = fault("pause", "active-namenode", "10s", &format!("{pause}s"));
             let says = format!(
-                "When the active NameNode is busy for more than {} s, it is fenced and replaced. \
-                 The load moves to the other one, and so does the pause.",
+                "If the active NameNode is unresponsive for more than {} s, it is fenced and the \
+                 standby takes over. The same load can then stall the new active NameNode.",
                 seconds(span)
             );
             (&HEALTH_SHORT, says, self.drill(&injury, fault, Shows::Failover))
@@ -415,13 +419,13 @@ impl View<'_> {
         let span = reads.span.filter(|span| INTERVAL_MOST < *span)?;
         let finding = Finding::about(&HEALTH_RARE, self.design.written(&reads)).says(
             format!(
-                "When the active NameNode's process dies or hangs, up to {} s pass before its \
-                 controller looks.",
+                "If the active NameNode dies or hangs, up to {} s pass before the next health \
+                 check starts.",
                 seconds(span)
             ),
             format!("{INTERVAL} = 1000"),
         );
-        let injury = "the active NameNode is killed soon after its first check";
+        let injury = "the active NameNode is killed soon after its first health check";
         let shows = Shows::Trouble(span.scaled(1, 2).min(s(120)));
         let drill = self.drill(injury, fault("kill", "active-namenode", "2s", "never"), shows);
         let drill = drill.set("run.warm_up=10s".into()).advice(vec![hadoop(&reads.name, "1000")]);
@@ -433,11 +437,11 @@ impl View<'_> {
         let span = reads.span.filter(|span| *span < WRITE_LEAST)?;
         let finding = Finding::about(&CALL_SHORT, self.design.written(&reads)).says(
             format!(
-                "When most JournalNodes need more than {} ms for {call}, the NameNode that is to \
-                 become active ends itself.",
+                "If a majority of JournalNodes take more than {} ms to answer {call}, the \
+                 NameNode that is taking over exits.",
                 span.as_millis()
             ),
-            format!("{key} = 20000, or no such line"),
+            format!("{key} = 20000\n(Alternatively, remove this setting.)"),
         );
         let by = span.saturating_add(s(2));
         let late = format!(
@@ -464,15 +468,15 @@ impl View<'_> {
         let [write, rpc] = [WRITE, RPC].map(|key| self.design.reads(namenode, key));
         let (patience, limit) = (write.span?, self.at_next_ping(rpc.span?));
         let stopped = |pause: SimDuration| {
-            let injury = format!("most JournalNodes pause for {} s", seconds(pause));
+            let injury = format!("a majority of JournalNodes pause for {} s", seconds(pause));
             let fault = fault("stop", "jn-majority", "10s", &format!("{pause}s"));
             self.drill(&injury, fault, Shows::Exit)
         };
         if patience < WRITE_LEAST && !write.stock {
             let finding = Finding::about(&WRITE_SHORT, self.design.written(&write)).says(
                 format!(
-                    "When most JournalNodes are busy for more than {} s, the active NameNode ends \
-                     itself.",
+                    "If a majority of JournalNodes stall for more than {} s, the active NameNode \
+                     exits.",
                     seconds(patience)
                 ),
                 format!("{WRITE} = 20000"),
@@ -488,7 +492,12 @@ impl View<'_> {
             return None;
         }
         let (key, waits, who, drill) = if limit < patience {
-            (WRITE, patience, "the active", stopped(patience.saturating_add(limit).scaled(1, 2)))
+            (
+                WRITE,
+                patience,
+                "the active NameNode",
+                stopped(patience.saturating_add(limit).scaled(1, 2)),
+            )
         } else {
             let pause = longest.saturating_add(limit).scaled(1, 2);
             let faults = [
@@ -496,19 +505,24 @@ impl View<'_> {
                 fault("stop", "jn-majority", "10s", &format!("{pause}s")),
             ];
             let pause = seconds(pause);
-            let injury =
-                format!("the active NameNode is killed, and most JournalNodes pause for {pause} s");
+            let injury = format!(
+                "the active NameNode is killed, and a majority of JournalNodes pause for {pause} s"
+            );
             let drill = Drill::new(&injury, Load::Writers(self.service.name), &faults, Shows::Exit);
-            (&*takeover.name, longest, "the one that takes over", drill)
+            (&*takeover.name, longest, "a NameNode that is taking over", drill)
         };
         let finding = Finding::about(&ORDER, self.design.written(&rpc)).says(
             format!(
-                "A NameNode waits {} s for its journals ({key}), but each call fails after {} s: \
-                 when most JournalNodes pause for so long, {who} ends itself.",
+                "{key} allows the JournalNodes {} s, but each RPC times out after {} s. If a \
+                 majority of JournalNodes pause for that long, {who} exits.",
                 seconds(waits),
                 seconds(limit)
             ),
-            format!("{RPC} = {} or more, or on clients only", longest.as_millis()),
+            format!(
+                "{RPC} = {}\n(Use at least this value, or set the shorter timeout on clients \
+                 only.)",
+                longest.as_millis()
+            ),
         );
         let advice = hadoop(&rpc.name, &longest.as_millis().to_string());
         Some(finding.shown_by(drill.advice(vec![advice])))
@@ -521,8 +535,8 @@ impl View<'_> {
         let times: u64 = count.text.parse().unwrap_or(0);
         let finding = Finding::about(&RETRY_SLOW, self.design.written(&reads)).says(
             format!(
-                "When the active NameNode's process dies, its replacement waits {} s more. A \
-                 daemon that calls a dead one gives up after {} s ({times} repeats).",
+                "If the active NameNode process dies, failover takes {} s longer. A daemon that \
+                 connects to a dead peer gives up only after {} s ({times} retries).",
                 seconds(span),
                 seconds(span.times(times))
             ),
@@ -541,18 +555,18 @@ impl View<'_> {
         }
         let minutes = ((10 << 30) / rate).div_ceil(60);
         let what = match key {
-            BANDWIDTH => "a checkpoint is under way",
-            _ => "a NameNode that lost its disk stays away",
+            BANDWIDTH => "Every checkpoint upload takes that long",
+            _ => "A NameNode that lost its disk is unavailable for that long",
         };
         let finding = Finding::about(&IMAGE_SLOW, self.design.written(&reads)).says(
-            format!("An image of 10 GiB takes {minutes} minutes. So long {what}."),
+            format!("Transferring a 10 GiB fsimage takes {minutes} minutes. {what}."),
             format!("{key} = 52428800"),
         );
         if !self.service.automatic {
             return Some(finding);
         }
         let drill = if key == BANDWIDTH {
-            let injury = "the standby makes a checkpoint of as much as this rate carries in 150 s";
+            let injury = "the standby uploads an fsimage that takes 150 s at this bandwidth";
             checkpoint(self.design, self.service, injury, &[])
         } else {
             self.bootstrap()
@@ -567,8 +581,8 @@ impl View<'_> {
             r#"{kind="disk-wipe",target="standby-namenode",pick="all",at="10s",for="1s"}"#.into(),
             fault("kill", "active-namenode", "130s", "never"),
         ];
-        let injury = "each standby loses its disk, and two minutes later the active NameNode is \
-                      killed; at this rate the image takes longer than that";
+        let injury = "each standby loses its disk and needs over two minutes to copy the fsimage \
+                      at this bandwidth; the active NameNode is killed after two minutes";
         Drill::new(injury, Load::Writers(self.service.name), &faults, Shows::Outage)
     }
 }
@@ -581,15 +595,17 @@ fn unlimited(design: &Design<'_>) -> Option<Finding> {
     }
     let finding = Finding::about(&LONG, Some(said)).says(
         format!(
-            "A client that asks for it keeps its locks for up to {} minutes after its death.",
+            "A client that requests the maximum session timeout keeps its locks for up to {} \
+             minutes after it dies.",
             most.as_millis() / 60_000
         ),
-        "maxSessionTimeout = 60000, or what your slowest client needs",
+        "maxSessionTimeout = 60000\n(Use a higher value only if a client needs it.)",
     );
     let services = design.nameservices();
     let Some(service) = services.iter().find(|one| one.automatic) else { return Some(finding) };
     let lost = fault("power-loss", "active-namenode", "10s", "never");
-    let injury = "the controllers ask for all of it, and the active NameNode's host loses power";
+    let injury = "the failover controllers request the maximum session timeout, and the active \
+                  NameNode's host loses power";
     let drill = View { design, service }.drill(injury, lost, Shows::NoFailover);
     let drill = drill.set(hadoop(SESSION, &most.as_millis().to_string()));
     Some(

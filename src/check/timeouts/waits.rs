@@ -22,43 +22,43 @@ const DUMP: &str = "dfs.ha.zkfc.nn.http.timeout.ms";
 pub(super) const HEALTH_LONG: Rule = Rule {
     id: "timeouts/health-check-long",
     severity: Severity::Warning,
-    title: "a NameNode that hangs is noticed late",
-    because: "its kernel keeps the connection, and its controller the lock until the check ends \
-              (HealthMonitor)",
+    title: "the NameNode health check timeout is too long",
+    because: "the TCP connection to a hung NameNode stays open, so its failover controller keeps \
+              the lock until the check times out (HealthMonitor)",
 };
 pub(super) const GRACEFUL_ENDLESS: Rule = Rule {
     id: "timeouts/graceful-fence-endless",
     severity: Severity::Lethal,
-    title: "the old active is asked to step down, and waited for without end",
-    because: "0 is no limit, and no fencing method is tried before that call has failed \
-              (FailoverController.tryGracefulFence)",
+    title: "graceful fencing has no timeout",
+    because: "0 disables the timeout, and fencing methods run only after the request to step down \
+              has failed (FailoverController.tryGracefulFence)",
 };
 pub(super) const PING_ZERO: Rule = Rule {
     id: "timeouts/ping-interval-zero",
     severity: Severity::Lethal,
-    title: "no call has a time-out",
-    because: "a caller looks at the clock only when it is time for a ping, and with an interval of \
-              0 its socket waits for ever (ipc.Client.Connection)",
+    title: "a ping interval of 0 disables all RPC timeouts",
+    because: "the RPC client checks its timeout only when a ping is due; with an interval of 0 \
+              the socket blocks indefinitely (ipc.Client.Connection)",
 };
 pub(super) const GRACEFUL_LONG: Rule = Rule {
     id: "timeouts/graceful-fence-long",
     severity: Severity::Warning,
-    title: "the old active is waited for longer than a session",
-    because: "no fencing method is tried before that call has failed (C07)",
+    title: "the graceful fencing timeout exceeds the session timeout",
+    because: "fencing methods run only after the request to step down has failed",
 };
 pub(super) const CONNECT_ENDLESS: Rule = Rule {
     id: "timeouts/connect-endless",
     severity: Severity::Warning,
-    title: "a lost host is called until TCP gives up",
-    because: "0 is no limit, and Linux repeats a request for a connection for about two minutes \
-              (tcp_syn_retries)",
+    title: "a connect timeout is disabled or too long",
+    because: "0 disables the timeout, and Linux retries a connection attempt for about two \
+              minutes (tcp_syn_retries)",
 };
 pub(super) const SYNC_LONG: Rule = Rule {
     id: "timeouts/sync-limit-long",
     severity: Severity::Warning,
-    title: "ZooKeeper waits for a lost leader for minutes",
-    because: "syncLimit counts ticks, not milliseconds; so long followers bear its silence, and no \
-              session ends",
+    title: "ZooKeeper takes minutes to detect a failed leader",
+    because: "syncLimit is in ticks, not milliseconds; followers wait that long for the leader, \
+              and no session expires in the meantime",
 };
 
 /// Those who fear collections of very large heaps ask for as much.
@@ -104,13 +104,14 @@ impl View<'_> {
     pub(super) fn health_long(&self) -> Option<Finding> {
         let reads = self.design.controller_reads(self.service.namenodes[0], HEALTH);
         let span = seconds(reads.span.filter(|span| HEALTH_MOST < *span)?);
-        let says = format!("An active NameNode that hangs keeps its role for {span} s.");
+        let says = format!("If the active NameNode hangs, failover does not start for {span} s.");
         Some(self.when_it_hangs(&HEALTH_LONG, (&reads, "45000"), says, Shows::NoFailover))
     }
 
     pub(super) fn ping_zero(&self) -> Option<Finding> {
         let reads = pings_at_zero(self.design, self.service)?;
-        let says = "A health check never ends, so an active NameNode that hangs is never replaced.";
+        let says = "Health checks never time out. If the active NameNode hangs, failover never \
+                    starts.";
         Some(self.when_it_hangs(&PING_ZERO, (&reads, "60000"), says.to_string(), Shows::NoFailover))
     }
 
@@ -119,7 +120,7 @@ impl View<'_> {
             .map(|key| self.design.controller_reads(self.service.namenodes[0], key));
         let span = reads.span?;
         if span.is_zero() {
-            let says = "An active NameNode that hangs is never replaced.".to_string();
+            let says = "If the active NameNode hangs, failover never completes.".to_string();
             return Some(self.when_it_hangs(
                 &GRACEFUL_ENDLESS,
                 (&reads, "5000"),
@@ -128,7 +129,8 @@ impl View<'_> {
             ));
         }
         let says = format!(
-            "When the active NameNode hangs, it is waited for {} s or more before it is fenced.",
+            "If the active NameNode hangs, the failover controller waits at least {} s for it to \
+             step down before fencing it.",
             seconds(span)
         );
         let shows = Shows::Fencing(span.min(s(120)));
@@ -149,8 +151,8 @@ impl View<'_> {
         let reads = self.design.controller_reads(self.service.namenodes[0], key);
         reads.span.filter(|span| span.is_zero() || CONNECT_MOST < *span)?;
         let finding = Finding::about(&CONNECT_ENDLESS, self.design.written(&reads)).says(
-            "When the active NameNode's host is lost and the network does not call it unreachable, \
-             fencing takes two minutes or more, and nobody is promoted meanwhile.",
+            "If the active NameNode's host fails and the network does not report it as \
+             unreachable, fencing delays failover by two minutes or more.",
             format!("{} = {better}", self.design.name_of(&reads)),
         );
         let lost = fault("power-loss", "active-namenode", "10s", "never");
@@ -202,15 +204,15 @@ pub(super) fn sync_long(design: &Design<'_>) -> Option<Finding> {
     }
     let finding = Finding::about(&SYNC_LONG, design.written(&limit)).says(
         format!(
-            "When the leader hangs or its host is lost, ZooKeeper stands still for up to {} s, and \
-             no NameNode is replaced meanwhile.",
+            "If the ZooKeeper leader hangs or its host fails, ZooKeeper is unavailable for up to \
+             {} s. NameNode failover cannot happen during that time.",
             seconds(span)
         ),
         format!("syncLimit = {better}"),
     );
     let hangs = [fault("stop", "zk-leader", "10s", "never")];
     let shows = Shows::Trouble(span.scaled(9, 10).min(s(240)));
-    let drill = Drill::new("ZooKeeper's leader hangs", Load::Ensemble, &hangs, shows);
+    let drill = Drill::new("the ZooKeeper leader hangs", Load::Ensemble, &hangs, shows);
     let drill = drill.advice(vec![zookeeper("syncLimit", &better.to_string())]);
     Some(Finding { drill: (design.groups("zookeeper").len() == 1).then_some(drill), ..finding })
 }
