@@ -102,8 +102,8 @@ impl Plan {
         };
         (self.root..).zip(replications).find(is_another).map_or(Ok(()), |(seed, _)| {
             Err(format!(
-                "expected a run of seed {seed} for each of {cells} cells, found others: a part \
-                 was changed since it was written; run it again"
+                "expected one run with seed {seed} for each of {cells} design/disaster pairs: a \
+                 shard was modified after it was written; rerun it"
             ))
         })
     }

@@ -84,7 +84,7 @@ pub fn load_drill(
     if lines.is_empty() {
         return Err(Complaint::of_file(
             path,
-            "no run: expected a line such as {\"outage_s\": 2.5}",
+            "no runs found: expected a line such as {\"outage_s\": 2.5}",
         ));
     }
     let mut drill = Drill::default();
@@ -136,11 +136,12 @@ fn run(line: &Node, words: &Vocabulary, resolution: &mut SimDuration) -> Result<
                 let known = || words.notes.iter().map(|word| word.name);
                 for (name, entry) in table(&entry.node)? {
                     let Some((note, _)) = nth(name) else {
-                        let claim = format!("{name}: expected a number from 1 to {NTH_MAX}");
+                        let claim =
+                            format!("{name}: expected a number from 1 to {NTH_MAX} after '#'");
                         return Err(Wrong::at(entry.place, claim));
                     };
                     if !known().any(|word| word == note) {
-                        return Err(Wrong::unknown(entry.place, "moment", note, known()));
+                        return Err(Wrong::unknown(entry.place, "event", note, known()));
                     }
                     run.moments.insert(name.clone(), seen(&entry.node)?);
                 }
@@ -168,7 +169,8 @@ fn run(line: &Node, words: &Vocabulary, resolution: &mut SimDuration) -> Result<
     let longest = spans.filter(|span| **span != Seen::Never).max();
     let is_short = |watched| watched <= *resolution || Some(&Seen::After(watched)) < longest;
     if run.watched.is_some_and(is_short) {
-        let claim = "watched_s: expected no less than any span of its line, and above resolution_s";
+        let claim = "watched_s must be at least the longest time on this line, and greater than \
+                     resolution_s";
         return Err(Wrong::at(line.place, claim));
     }
     Ok(run)
@@ -184,7 +186,7 @@ fn outcome_is_known(name: &str, words: &Vocabulary) -> Result<(), Vec<String>> {
 }
 
 fn table(node: &Node) -> Result<&Table, Wrong> {
-    node.table().ok_or_else(|| expected("an object in braces", node))
+    node.table().ok_or_else(|| expected("a JSON object", node))
 }
 
 fn seen(node: &Node) -> Result<Seen, Wrong> {
@@ -195,7 +197,7 @@ fn seen(node: &Node) -> Result<Seen, Wrong> {
 }
 
 fn all_seen(node: &Node) -> Result<Vec<Seen>, Wrong> {
-    let list = node.list().ok_or_else(|| expected("a list of seconds, one a client", node))?;
+    let list = node.list().ok_or_else(|| expected("a list of seconds, one per client", node))?;
     let mut all: Vec<Seen> = list.iter().map(seen).collect::<Result<_, _>>()?;
     all.sort_unstable();
     Ok(all)
@@ -280,8 +282,8 @@ mod tests {
                 "d.jsonl:2:2: unknown field \"outage\"; did you",
             ),
             ("{\"outage_s\": -1}", "d.jsonl:1:14: expected seconds, such as 2.5"),
-            ("{\"outage_s\": 1}\n[2]", "d.jsonl:2:1: not JSON: expected an object"),
-            ("{\"moments\": {\"zkfc/fence\": 1}}", "d.jsonl:1:14: unknown moment \"zkfc/fence\""),
+            ("{\"outage_s\": 1}\n[2]", "d.jsonl:2:1: invalid JSON: expected an object"),
+            ("{\"moments\": {\"zkfc/fence\": 1}}", "d.jsonl:1:14: unknown event \"zkfc/fence\""),
             (
                 "{\"moments\": {\"zkfc/fenced#9\": 1}}",
                 "d.jsonl:1:14: zkfc/fenced#9: expected a num",
@@ -289,13 +291,13 @@ mod tests {
             ("{\"clients_s\": {\"zk-read\": 1}}", "d.jsonl:1:27: expected a list of seconds"),
             ("{\"outcomes\": {\"exited/nn\": true}}", "d.jsonl:1:15: unknown outcome"),
             ("{\"outcomes\": {\"lost\": 0}}", "d.jsonl:1:23: expected true or false, found 0"),
-            ("{\"outage_s\": null}", "d.jsonl:1:14: null says nothing"),
+            ("{\"outage_s\": null}", "d.jsonl:1:14: null is not supported"),
             (
                 "{\"outcomes\": {\"lost\": \"0\"}}",
                 "d.jsonl:1:23: expected true or false, found \"0\"",
             ),
             ("{\"watched_s\": 1}", "d.jsonl:1:1: nothing measured"),
-            ("{\"watched_s\": 1, \"outage_s\": 2}", "d.jsonl:1:1: watched_s: expected no less"),
+            ("{\"watched_s\": 1, \"outage_s\": 2}", "d.jsonl:1:1: watched_s must be at least"),
             ("{\"note\": 1}", "d.jsonl:1:1: nothing measured"),
         ];
         for (text, start) in cases {

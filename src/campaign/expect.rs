@@ -24,14 +24,14 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
             let verdict = record.verdict();
             if word(&verdict) != expected {
                 let expected = format!("{expected:?}").to_lowercase();
-                say(format!("expected the verdict {expected}, it is {}", verdict.brief()));
+                say(format!("expected verdict {expected}, found {}", verdict.brief()));
             }
         }
         let exited = record.exits.iter().map(|exit| exit.process.as_str()).collect();
         let active = record.active_at_end.iter().map(String::as_str).collect();
         for (claim, expected, found) in [
-            ("active at the end", &expect.active_at_end, active),
-            ("to end themselves", &expect.exits, exited),
+            ("active processes at the end", &expect.active_at_end, active),
+            ("process exits", &expect.exits, exited),
         ] {
             let Some(wanted) = expected else { continue };
             if !these(scenario, wanted, &found) {
@@ -41,7 +41,7 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
         for (phase, bound) in &expect.phases {
             let phases = record.services.iter().find(|one| one.name == *service);
             if phases.is_none_or(|service| service.measure.rto.censored()) {
-                say(format!("phase {phase} was not measured: no outage of {service} has ended"));
+                say(format!("phase {phase} was not measured: {service} has no completed outage"));
                 continue;
             }
             let spans = phases.into_iter().flat_map(|service| &service.phases);
@@ -57,8 +57,10 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
             let first = record.moments.iter().find(|moment| moment.name == *note);
             let after = first.zip(struck).map(|(first, struck)| first.at.since(struck));
             if !bound.holds(after.map(SimDuration::as_nanos)) {
-                let when = after.map_or("never".to_string(), |after| format!("after {after} s"));
-                say(format!("{note} was heard {when}, expected {}", shown(*bound)));
+                let when = after.map_or("never occurred".to_string(), |after| {
+                    format!("occurred after {after} s")
+                });
+                say(format!("event {note} {when}, expected {}", shown(*bound)));
             }
         }
         for violation in asked.of_run(record).0 {
@@ -68,7 +70,7 @@ pub fn disappointments(scenario: &Scenario, records: &[Record]) -> Vec<String> {
     let is_idle = |record: &Record| record.faults.iter().all(|fault| fault.at.is_none());
     // A verdict, where one is expected, tells of that itself.
     if expect.verdict.is_none() && !scenario.faults.is_empty() && records.iter().all(is_idle) {
-        wrong.push("under no seed did a fault strike".to_string());
+        wrong.push("no fault was injected with any seed".to_string());
     }
     wrong.extend(asked.left_open(records).iter().map(ToString::to_string));
     let own = (expect.verdict == Some(ExpectedVerdict::Passed)).then(|| Asked::by(scenario));

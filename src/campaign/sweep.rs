@@ -4,6 +4,8 @@
 //! Never here: what a point is run with.
 //! Modelled on: hyperfine's `--parameter-list` and `--parameter-scan`.
 
+use crate::scenario::aliases::ALIASES;
+
 /// Points of one sweep; more is a mistake or a week.
 const POINTS_MAX: usize = 400;
 
@@ -44,6 +46,18 @@ impl Axis {
         Axis { path, values: points(axes).into_iter().flatten().map(value).collect() }
     }
 
+    /// Whether this axis varies the value at `path`, under its standard name or an alias.
+    pub(crate) fn varies(&self, path: &str) -> bool {
+        let standard = |path: &str| {
+            let renamed = ALIASES.iter().find_map(|alias| {
+                let parent = path.strip_suffix(alias.old)?.strip_suffix('.')?;
+                Some(format!("{parent}.{}", alias.new))
+            });
+            renamed.unwrap_or_else(|| path.to_string())
+        };
+        standard(&self.path) == standard(path)
+    }
+
     /// The last word of its path.
     pub fn name(&self) -> &str {
         let words = self.path.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
@@ -60,12 +74,14 @@ pub fn between(from: &str, to: &str) -> Result<Vec<String>, String> {
         let end = text.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(text.len());
         let (number, unit) = text.split_at(end);
         let number: Option<u64> = number.parse().ok().filter(|_| !unit.starts_with('.'));
-        let wrong = format!("{text} is no whole number; give other values with commas");
+        let wrong = format!("{text} is not an integer; use a comma-separated list for such values");
         number.map(|number| (number, unit.to_string())).ok_or(wrong)
     };
     let ((low, unit), (high, other)) = (split(from)?, split(to)?);
     if unit != other || high < low {
-        return Err(format!("{from}..{to} needs one unit, and the lower end first"));
+        return Err(format!(
+            "{from}..{to}: use the same unit for both ends, and put the lower end first"
+        ));
     }
     let round = (0..19).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
     let inner = round.filter(|number| low < *number && *number < high);
@@ -83,12 +99,18 @@ pub fn between(from: &str, to: &str) -> Result<Vec<String>, String> {
 pub fn points(axes: &[Axis]) -> Result<Vec<Vec<usize>>, String> {
     let mut points = vec![Vec::new()];
     for (nth, axis) in axes.iter().enumerate() {
-        if axes[..nth].iter().any(|other| other.path == axis.path) {
-            return Err(format!("--over: {} stands twice; list its values in one", axis.path));
+        if axes[..nth].iter().any(|other| other.varies(&axis.path)) {
+            return Err(format!(
+                "--over: {} is given twice; list all its values in one --over",
+                axis.path
+            ));
         }
         let all = points.len() * axis.values.len();
         if POINTS_MAX < all {
-            return Err(format!("{all} points and more; at most {POINTS_MAX} are run"));
+            return Err(format!(
+                "--over gives at least {all} combinations, but the limit is {POINTS_MAX}; use \
+                 fewer values"
+            ));
         }
         let with = |point: &Vec<usize>| {
             let point = point.clone();
@@ -111,6 +133,13 @@ mod tests {
         assert_eq!(values("a=0..3"), Ok("0 1 2 3".to_string()));
         assert_eq!(values("a=true, false"), Ok("true false".to_string()));
         assert!(values("a=5s..1m").is_err() && values("a=9..1").is_err() && values("a").is_err());
+    }
+
+    #[test]
+    fn rejects_one_parameter_under_two_names() {
+        let axes = ["run.noticeable=1s,2s", "run.outage_threshold=3s"];
+        let axes = axes.map(|text| Axis::parse(text).unwrap());
+        assert!(points(&axes).unwrap_err().contains("is given twice"));
     }
 
     #[test]

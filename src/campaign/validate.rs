@@ -106,7 +106,9 @@ pub fn same_clients(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
         let here: usize = loads.map(callers).sum();
         let there = silences.len();
         if there != here {
-            return Err(format!("clients_s: {there} of {service}, the scenario has {here}"));
+            return Err(format!(
+                "clients_s lists {there} clients of {service}, but the scenario has {here}"
+            ));
         }
     }
     Ok(())
@@ -121,7 +123,9 @@ pub fn can_show(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
     let has_outage = drill.runs.iter().any(|run| run.outage.is_some());
     let needs_clients = has_outage || outcomes().any(|name| name == "recovered" || name == "lost");
     if needs_clients && scenario.loads.is_empty() {
-        return Err("it tells what clients saw, and the scenario has no [[workload]]".to_string());
+        return Err(
+            "the measurements need clients, but the scenario has no [[workload]]".to_string()
+        );
     }
     let waited_in_vain = |run: &&Measured| {
         let spans = run.outage.iter().chain(run.clients.values().flatten());
@@ -131,7 +135,8 @@ pub fn can_show(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
     let horizon = scenario.run.horizon;
     if let Some(watched) = watched.filter(|watched| horizon < *watched) {
         return Err(format!(
-            "its \"never\" is of {watched} s, the scenario's of {horizon} s; lengthen run.horizon"
+            "\"never\" was observed over {watched} s, but the scenario runs for only {horizon} \
+             s; increase run.horizon"
         ));
     }
     let runs = |role: &str| scenario.topology.processes.iter().any(|one| one.role == role);

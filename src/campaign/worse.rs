@@ -112,12 +112,16 @@ fn is_blind(criterion: Criterion, cells: [&CellSummary; 2]) -> bool {
 
 fn lacking<'a>(old: &'a CellSummary, new: &CellSummary) -> Vec<(&'a str, String)> {
     match (&old.not_applicable, &new.not_applicable) {
-        (Some(why), None) => vec![("any service", format!("it spares the baseline: {why}"))],
-        (None, Some(why)) => vec![("any service", format!("it strikes the baseline alone: {why}"))],
+        (Some(why), None) => {
+            vec![("any service", format!("the disaster does not apply to the baseline: {why}"))]
+        }
+        (None, Some(why)) => {
+            vec![("any service", format!("the disaster applies only to the baseline: {why}"))]
+        }
         (Some(_), Some(_)) | (None, None) => {
             let names = old.services.iter().map(|service| &*service.name);
             let dropped = names.filter(|name| new.services.iter().all(|new| new.name != *name));
-            dropped.map(|name| (name, "only the baseline is asked for it".to_string())).collect()
+            dropped.map(|name| (name, "only the baseline has this workload".to_string())).collect()
         }
     }
 }
@@ -158,8 +162,9 @@ fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Co
             let Some(old) = old.split_brain.iter().find(|old| old.resource == new.resource) else {
                 // Groups have other names in other designs.
                 let (without, of) = (new.grades[0].events, new.grades[0].of);
-                let claim =
-                    format!("{without} of {of} runs without; the baseline has no such thing");
+                let claim = format!(
+                    "no split brain in {without} of {of} runs; the baseline has no such resource"
+                );
                 return (without < of).then(|| (new.resource.clone(), None, claim));
             };
             if let Some(claim) = splits_graver(old, new) {
@@ -168,7 +173,7 @@ fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Co
             // Grade 0 is no split brain: fewer of those is worse.
             let (old, now) = (&old.grades[0], &new.grades[0]);
             let claim = format!(
-                "{} of {} runs without, {} of {} before",
+                "no split brain in {} of {} runs (baseline: {} of {})",
                 now.events, now.of, old.events, old.of
             );
             Some((
@@ -194,12 +199,14 @@ fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Co
 
 /// Both counts of a grade that more runs reach now.
 fn splits_graver(old: &ResourceSummary, new: &ResourceSummary) -> Option<String> {
-    [3_usize, 2].into_iter().find_map(|grade| {
-        let [old, now] = [old, new].map(|one| reaching(one, grade));
-        let Share { events, of, .. } = now;
-        let claim = format!("{events} of {of} runs reach grade {grade}, {} before", old.events);
-        is_commoner(&now, &old).then_some(claim)
-    })
+    [(3_usize, "divergence"), (2, "stale reads or divergence")].into_iter().find_map(
+        |(grade, name)| {
+            let [old, now] = [old, new].map(|one| reaching(one, grade));
+            let Share { events, of, .. } = now;
+            let claim = format!("{name} in {events} of {of} runs (baseline: {})", old.events);
+            is_commoner(&now, &old).then_some(claim)
+        },
+    )
 }
 
 /// The runs of this grade or a graver one.
@@ -217,28 +224,28 @@ fn slower(
     let [never_before, never] = [old, new].map(|one| rare(one.censored, one.runs));
     let (Some(old), Some(now)) = (quantile(old), quantile(new)) else {
         let (runs, least) = (new.runs, level.sample_min());
-        return (None, format!("{runs} runs are too few to say: it takes --runs {least}"));
+        return (None, format!("{runs} runs are too few for this percentile; use --runs {least}"));
     };
     let value = |rto: Rto| match rto {
         Rto::Lasted(span) => seconds(span),
         Rto::LongerThan(span) => format!("more than {}", seconds(span)),
     };
-    let claim = format!("{}, {} before", value(now.at), value(old.at));
+    let claim = format!("{} (baseline: {})", value(now.at), value(old.at));
     if old.upper.censored() && now.lower.censored() && is_commoner(&never, &never_before) {
         let (Share { events, of, .. }, before) = (never, never_before.events);
         return (
             Some(true),
-            format!("{claim}; {events} of {of} runs are not back, {before} before"),
+            format!("{claim}; {events} of {of} runs did not recover (baseline: {before})"),
         );
     }
     // An interval without an end meets every other, and so vouches for none.
     if old.upper.censored() && !old.at.censored() && old.at < now.lower {
         let Share { events, of, .. } = never_before;
-        let claim = format!("{claim}, when {events} of {of} runs were not back");
+        let claim = format!("{claim}, but {events} of {of} baseline runs did not recover");
         return (None, claim);
     }
     if old.at.censored() && !now.at.censored() && old.upper.span() < now.lower.span() {
-        return (None, format!("{claim}: lengthen the baseline's run.horizon"));
+        return (None, format!("{claim}; increase the baseline's run.horizon"));
     }
     (Some(!old.upper.censored() && old.upper < now.lower), claim)
 }
@@ -251,23 +258,23 @@ fn seconds(span: SimDuration) -> String {
 /// Both values of a quantile by which what is lost has become older, or that of a longer time.
 fn loses_older(old: &ServiceSummary, new: &ServiceSummary) -> Option<String> {
     let levels = [(&old.rpo, &new.rpo), (&old.lost_span, &new.lost_span)]
-        .map(|(old, new)| [("half", old.p50, new.p50), ("95 %", old.p95, new.p95)]);
+        .map(|(old, new)| [("median", old.p50, new.p50), ("p95", old.p95, new.p95)]);
     levels.into_iter().flatten().find_map(|(share, old, now)| {
         let (old, now) = old.zip(now).filter(|(old, now)| old.upper < now.lower)?;
         let (Rpo::Lost(old), Rpo::Lost(now)) = (old.at, now.at) else { return None };
-        Some(format!("{share} of the runs lose up to {}, {} before", seconds(now), seconds(old)))
+        Some(format!("{share} data loss {} (baseline: {})", seconds(now), seconds(old)))
     })
 }
 
 /// Writes that could be read back before and cannot now may be lost.
 fn loses_more(old: &ServiceSummary, new: &ServiceSummary) -> (Option<bool>, String) {
     if old.rpo.max.is_none() && new.rpo.max.is_none() {
-        return (Some(false), "it has no writes that are read back".to_string());
+        return (Some(false), "the service has no writes that are read back".to_string());
     }
     if let Some(claim) = loses_older(old, new) {
         // Who lost all there was might have lost more.
         if old.rpo_at_least && !is_commoner(&new.lost, &old.lost) {
-            let why = "in some runs the baseline lost all that was written: lengthen run.warm_up";
+            let why = "in some runs the baseline lost every write; increase run.warm_up";
             return (None, format!("{claim}, but {why}"));
         }
         return (Some(true), claim);
@@ -279,7 +286,7 @@ fn loses_more(old: &ServiceSummary, new: &ServiceSummary) -> (Option<bool>, Stri
         return (None, format!("in {events} of {of} runs not all writes could be read back"));
     }
     let claim = format!(
-        "{} of {} runs lose something, {} of {} before",
+        "data loss in {} of {} runs (baseline: {} of {})",
         new.events, new.of, old.events, old.of
     );
     (tell_apart(old, new).then_some(is_commoner(new, old)), claim)

@@ -83,7 +83,7 @@ pub(super) fn replicate(
     })?;
     if stop.load(Ordering::Relaxed) {
         let done = comparison.plan.runs;
-        complain(&format!("interrupted: {done} of {asked} replications are finished"));
+        complain(&format!("interrupted: {done} of {asked} seeds completed"));
     }
     Ok(comparison)
 }
@@ -103,7 +103,7 @@ pub(super) fn serves_when_calm(
     let calm = Session::open(design, registry, seed, Watch::default()).map_err(bad)?;
     let calm = super::caught(reproduce, || Ok(calm.finish()))?;
     calm.services.iter().find(|one| one.measure.rto.censored()).map_or(Ok(()), |away| {
-        Err(bad(format!("{} is away though nothing fails; see `{look}`", away.name)))
+        Err(bad(format!("{} is unavailable even without faults; see `{look}`", away.name)))
     })
 }
 
@@ -120,7 +120,7 @@ pub(super) fn stopped_by_user() -> Arc<AtomicBool> {
             None => {
                 echo = Some(Deadline::after(Some(SimDuration::from_secs(1))));
                 flag.store(true, Ordering::Relaxed);
-                complain("runs that are under way are finished; once more to quit at once");
+                complain("finishing the runs in progress; press Ctrl-C again to quit now");
             }
         });
         stop
@@ -135,7 +135,7 @@ pub(super) fn was_stopped() -> bool {
 
 pub(super) fn progress_bar(runs: u64, quiet: bool) -> ProgressBar {
     let bar = ProgressBar::new(runs);
-    let style = "{bar:40} {pos}/{len} runs, {eta} to go";
+    let style = "{bar:40} {pos}/{len} runs, {eta} remaining";
     if let Ok(style) = ProgressStyle::with_template(style) {
         bar.set_style(style);
     }

@@ -18,20 +18,20 @@ use crate::report::told::{self, Told};
 use crate::report::{self, check_json, check_text};
 use crate::runner::{Record, Session, Watch};
 use crate::scenario::complaint::Complaint;
-use crate::scenario::import::{Files, Imported, import};
+use crate::scenario::import::{Files, Imported, fingerprint, import};
 use crate::scenario::{Document, FileReader, Loaded, Said, Scenario, Vocabulary, load};
 use crate::systems::Registry;
 
 /// In which form findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Form {
-    /// For people
+    /// Human-readable text
     Text,
-    /// For programs: stable, versioned, byte-identical for the same input
+    /// Versioned JSON, byte-identical for the same input
     Json,
     /// SARIF 2.1.0, for code scanning
     Sarif,
-    /// Annotations of a GitHub workflow
+    /// GitHub Actions annotations
     Github,
 }
 
@@ -52,20 +52,20 @@ const FILES: [&str; 11] = [
 
 const EXIT_STATUS: &str = "\
 Exit status:
-  0    nothing lethal was found
-  1    something lethal was found
-  2    bad usage or bad input
-  3    inconclusive: no rule objects, but the models cannot build the design
-  101  our own bug: a finding whose scenario does not show it";
+  0    no critical findings
+  1    at least one critical finding
+  2    invalid arguments or input
+  3    inconclusive: no critical findings, but the design cannot be simulated
+  101  internal error (a bug in hadr), such as a finding that --prove could not reproduce";
 
-/// Say what a configuration will do one day, and what to write instead
+/// Check a cluster configuration for HA risks and suggest fixes
 ///
-/// Looks at a scenario, or at the files that `hadr import` reads as they are. Each finding
-/// names the line, what will happen and when, and the smallest change that removes it.
+/// Reads a scenario, or the same configuration files as `hadr import`. Each finding gives the file
+/// and line, what will fail and under which conditions, and the smallest change that fixes it.
 #[derive(Args)]
 #[command(after_long_help = EXIT_STATUS)]
 pub(super) struct CheckArgs {
-    /// Scenario file
+    /// Scenario file; omit it to check configuration files instead
     #[arg(required_unless_present_any = FILES, conflicts_with_all = FILES)]
     #[arg(conflicts_with_all = ["hosts", "profile"])]
     scenario: Option<String>,
@@ -76,11 +76,11 @@ pub(super) struct CheckArgs {
     #[command(flatten)]
     set: SetArgs,
 
-    /// Run the scenario that shows each finding, and the same with the change made
+    /// Confirm each finding by simulating it with and without the suggested fix
     #[arg(long)]
     prove: bool,
 
-    /// In which form findings are printed
+    /// Output format
     #[arg(long, value_enum, default_value_t = Form::Text, help_heading = "Output")]
     format: Form,
 
@@ -136,7 +136,7 @@ impl Subject {
         match loaded.map_err(|complaint| complaint.to_string())? {
             Loaded { document: Document::Scenario(scenario), said, .. } => Ok((*scenario, said)),
             Loaded { document: Document::Disaster(_), .. } => Err(format!(
-                "{}: a disaster has no topology; there is nothing to check in it",
+                "{}: a disaster has no topology to check; pass a design instead",
                 self.path
             )),
         }
@@ -215,7 +215,7 @@ fn refused(why: &Complaint, files: &Files, format: Form) -> Failure {
         file: why.file.clone(),
         line: why.line.max(1),
         property: Some("import/refused".to_string()),
-        fingerprint: why.claim.clone(),
+        fingerprint: fingerprint(&why.claim),
         claim,
         reproduce: quoted(&with_files("check", files)),
     }];

@@ -18,11 +18,11 @@ use crate::report::told::{Told, annotations, junit, sarif, summary};
 /// also become annotations and a part of the job's summary.
 #[derive(Args, Default)]
 pub(super) struct CiArgs {
-    /// Write what was judged as JUnit XML; an older file is removed first
+    /// Write the results as JUnit XML, removing any existing file first
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     junit: Option<PathBuf>,
 
-    /// Write findings as SARIF, for code scanning; an older file is removed first
+    /// Write the findings as SARIF for code scanning, removing any existing file first
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     sarif: Option<PathBuf>,
 }
@@ -34,7 +34,7 @@ pub(super) const RUNS_TO_ITS_END: &str = "model/runs-to-its-end";
 pub(super) fn aborted(failure: &Failure, file: &str, reproduce: String) -> Told {
     let claim = match failure {
         Failure::BadInput(why) => why.lines().next().unwrap_or_default(),
-        Failure::Bug(_) | Failure::Status(_) => "a run ended in an assertion",
+        Failure::Bug(_) | Failure::Status(_) => "a run panicked",
     };
     let (name, file) = (file.to_string(), file.to_string());
     let property = Some(RUNS_TO_ITS_END.to_string());

@@ -23,27 +23,27 @@ use crate::scenario::{Document, Scenario, Vocabulary, load};
 /// When to colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Colour {
-    /// On a terminal, unless NO_COLOR is set
+    /// Use colour on a terminal, unless NO_COLOR is set
     Auto,
-    /// Always
+    /// Always use colour
     Always,
-    /// Never
+    /// Never use colour
     Never,
 }
 
 /// In which form results are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
-    /// For people
+    /// Human-readable text
     Text,
-    /// For programs: stable, versioned, byte-identical for the same input
+    /// Versioned JSON, byte-identical for the same input
     Json,
 }
 
 /// Flags of every command that prints a result.
 #[derive(Args)]
 pub(super) struct OutputArgs {
-    /// In which form the result is printed
+    /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text, help_heading = "Output")]
     pub(super) format: Format,
 
@@ -65,11 +65,11 @@ impl OutputArgs {
 /// Flags of every command that prints for people.
 #[derive(Args)]
 pub(super) struct OutputStyle {
-    /// Print nothing but what went wrong
+    /// Print only errors and failures
     #[arg(long, help_heading = "Output")]
     pub(super) quiet: bool,
 
-    /// When to colour
+    /// When to use colour
     #[arg(long, value_enum, default_value_t = Colour::Auto, value_name = "WHEN",
           help_heading = "Output")]
     pub(super) color: Colour,
@@ -98,7 +98,7 @@ impl OutputStyle {
     pub(super) fn end_with(&self, verdict: &Verdict, reproduce: &str) -> Outcome {
         let status @ 1.. = verdict.exit_status() else { return Ok(()) };
         if self.quiet {
-            complain(&format!("{}\nrepeat it: {reproduce}", verdict.brief()));
+            complain(&format!("{}\nreproduce: {reproduce}", verdict.brief()));
         }
         Err(Failure::Status(status))
     }
@@ -107,8 +107,10 @@ impl OutputStyle {
 /// Flags of every command that reads scenarios.
 #[derive(Args, Clone, Default)]
 pub(super) struct SetArgs {
-    /// Change a value of the scenario: `--set topology.roles.journalnode=5`; lay the configuration
-    /// of another file over it: `--set config=@bank.toml`
+    /// Override a scenario value (repeatable)
+    ///
+    /// For example, `--set topology.roles.journalnode=5`. Use `--set config=@cluster.toml` to apply
+    /// the configuration from another scenario file.
     #[arg(long = "set", value_name = "PATH=VALUE", help_heading = "Scenario")]
     pub(super) sets: Vec<String>,
 }
@@ -123,7 +125,7 @@ pub(super) fn print(text: &str) {
     let end = if text.ends_with('\n') { "" } else { "\n" };
     let written = write!(std::io::stdout().lock(), "{text}{end}");
     if let Some(error) = written.err().filter(|one| one.kind() != std::io::ErrorKind::BrokenPipe) {
-        complain(&format!("error: standard output cannot be written: {error}"));
+        complain(&format!("error: cannot write to standard output: {error}"));
         std::process::exit(2);
     }
 }
@@ -152,14 +154,16 @@ pub(super) fn tell_of_keys(designs: &[(&str, &SetArgs)], words: &Vocabulary) {
         if let Document::Scenario(scenario) = &loaded.document {
             let paths = sets.iter().flat_map(|set| scenario.settings.overruling(set));
             let paths = paths.filter(|path| !sets.iter().any(|set| set.starts_with(path)));
-            lines.extend(paths.map(|path| format!("stays as it is, unless you name it: {path}")));
+            lines.extend(
+                paths.map(|path| format!("note: {path} takes precedence; set it too to change it")),
+            );
         }
         let is_laid_over = sets.iter().any(|set| of_file(set).is_some());
         if let Some(Ok(design)) = is_laid_over.then(|| load(path, &[], &Disk, words)) {
             let kept = loaded.kept_from(&design).into_iter();
-            lines.extend(
-                kept.map(|(key, value)| format!("the design's, not yours: {key} = {value}")),
-            );
+            lines.extend(kept.map(|(key, value)| {
+                format!("note: kept from the design (not in your file): {key} = {value}")
+            }));
         }
         lines.iter().filter(|line| told.insert((*line).clone())).for_each(|line| complain(line));
     }
@@ -174,8 +178,8 @@ pub(super) fn read_scenario(
     match read(path, sets, words)? {
         Document::Scenario(scenario) => Ok(Arc::new(*scenario)),
         Document::Disaster(_) => Err(Failure::BadInput(format!(
-            "{path}: a disaster has no topology and cannot run by itself; give it to `hadr \
-             compare` beside an architecture"
+            "{path}: a disaster has no topology and cannot run by itself; apply it to a design \
+             with `hadr run DESIGN --under DISASTER` or `hadr compare`"
         ))),
     }
 }
@@ -230,7 +234,8 @@ pub(super) fn read_assumed<T>(
     const BYTES_MAX: usize = 65_536;
     let text = path.map_or_else(|| Ok(stock.to_string()), |path| read_text(path, &Disk, BYTES_MAX));
     let text = text.map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
-    read(&text).map_err(|why| Failure::BadInput(format!("{}: {why}", path.unwrap_or("built in"))))
+    read(&text)
+        .map_err(|why| Failure::BadInput(format!("{}: {why}", path.unwrap_or("built-in defaults"))))
 }
 
 fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
@@ -260,7 +265,7 @@ pub(super) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Outcome {
             path.parent().map_or(Ok(()), make_folder)?;
             std::fs::write(half(path), content).map_err(|error| unwritable(path, &error))?;
             if !seen.insert(half(path).canonicalize().unwrap_or_else(|_| path.clone())) {
-                let why = "two outputs have this name; give each a file of its own";
+                let why = "two outputs use this path; choose a different file for each";
                 return Err(Failure::BadInput(format!("{}: {why}", path.display())));
             }
         }

@@ -15,7 +15,7 @@ use crate::report::run_json::hex;
 use crate::report::told::Told;
 use crate::scenario::Vocabulary;
 
-const STOPPED: &str = "not decided: it was stopped";
+const STOPPED: &str = "inconclusive: the comparison was interrupted";
 
 /// Refuses to hold an RTO against that of a baseline, the first design, whose clients notice more.
 pub(super) fn measured_alike(criteria: &[Criterion], designs: &[Design]) -> Outcome {
@@ -26,8 +26,8 @@ pub(super) fn measured_alike(criteria: &[Criterion], designs: &[Design]) -> Outc
         return Ok(());
     };
     Err(Failure::BadInput(format!(
-        "{}: run.noticeable is {} s, which hides outages that count for the baseline; expected at \
-         most its {before} s (--set does not reach the baseline)",
+        "{}: run.outage_threshold is {} s, which hides outages that count for the baseline; set \
+         it to at most the baseline's {before} s (--set does not apply to the baseline)",
         design.file,
         noticeable(design)
     )))
@@ -53,7 +53,7 @@ pub(super) fn judge(
             file: args.baseline.clone().unwrap_or_default(),
             line: 1,
             property: Some(Told::INCONCLUSIVE.to_string()),
-            claim: "not decided: nothing was measured of both the baseline and another design"
+            claim: "inconclusive: the baseline has no measurement in common with another design"
                 .into(),
             ..Told::default()
         });
@@ -70,7 +70,7 @@ pub(super) fn judge(
     }
     args.ci.tell(&all)?;
     for one in judged.iter().filter(|one| one.worse != Some(false)) {
-        let is = if one.worse.is_some() { "worse than the baseline" } else { "not decided" };
+        let is = if one.worse.is_some() { "worse than the baseline" } else { "inconclusive" };
         complain(&format!("{} under {}: {is}: {}", one.architecture, one.disaster, one.claim));
     }
     let is_any = |worse| judged.iter().any(|one| one.worse == worse);
@@ -126,7 +126,7 @@ fn objectives(summary: &Summary, designs: &[Design]) -> Vec<Told> {
             file: design.file.clone(),
             line: 1,
             property: property.map(str::to_string),
-            claim: if open.is_empty() { "all are kept".to_string() } else { open.join("; ") },
+            claim: if open.is_empty() { "all objectives met".to_string() } else { open.join("; ") },
             ..Told::default()
         })
     });
@@ -144,7 +144,7 @@ fn unasked(summary: &Summary, designs: &[Design]) -> Vec<Told> {
         file: design.file.clone(),
         line: 1,
         property: Some(Told::INCONCLUSIVE.to_string()),
-        claim: "not decided: none of these disasters can strike it".to_string(),
+        claim: "inconclusive: none of the disasters applies to this design".to_string(),
         ..Told::default()
     });
     told.collect()

@@ -57,7 +57,10 @@ fn weak_points(design: &Design, words: &Vocabulary) -> Result<Checked, Failure> 
     let loaded = load(&design.file, &sets, &Disk, words);
     let loaded = loaded.map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
     let Loaded { document: Document::Scenario(scenario), said, .. } = loaded else {
-        return Err(Failure::BadInput(format!("{}: it has changed meanwhile", design.file)));
+        return Err(Failure::BadInput(format!(
+            "{}: the file changed during the comparison; rerun the command",
+            design.file
+        )));
     };
     let origin = Origin::Scenario;
     Ok(check(&check::Design { scenario: &scenario, said: &said, words, origin }))

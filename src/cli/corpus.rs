@@ -71,12 +71,11 @@ pub(super) fn judge(
     let is_other = |one: &Scenario| one.finding.is_none() && one.expect == Expect::default();
     let others = Vec::from_iter(read.extract_if(.., |(_, one)| is_other(one)));
     if read.is_empty() {
-        let why =
-            "no [finding], which `hadr fuzz` writes, and no [expect]; `hadr run` runs the rest";
+        let why = "no [finding] or [expect] table to check; use `hadr run` for other scenarios";
         return Err(Failure::BadInput(format!("{}: {why}", paths.join(", "))));
     }
     for (file, _) in others.iter().filter(|(_, one)| !one.is_architecture()) {
-        complain(&format!("{}: it has faults and expects nothing: not judged", file.display()));
+        complain(&format!("{}: skipped: it has faults but no [expect] table", file.display()));
     }
     let (all, outcome) = each(&read, (runs, pool), registry);
     ci.tell(&all)?;
@@ -85,7 +84,11 @@ pub(super) fn judge(
     if unexpected.is_empty() {
         return Ok(());
     }
-    complain(&format!("{} of {} are not as their files expect", unexpected.len(), read.len()));
+    complain(&format!(
+        "{} of {} files did not give the expected result",
+        unexpected.len(),
+        read.len()
+    ));
     let only_doubts = unexpected.iter().all(|property| *property == Told::INCONCLUSIVE);
     Err(Failure::Status(if only_doubts { 3 } else { 1 }))
 }
@@ -169,7 +172,7 @@ fn read(file: &str, words: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
     if !property.starts_with("model/") && PROPERTIES.iter().all(|known| known.name != property) {
         let line = super::lines::of_finding(file);
         return Err(Failure::BadInput(format!(
-            "{file}:{line}: there is no property \"{property}\"; see `hadr list properties`"
+            "{file}:{line}: unknown property \"{property}\"; see `hadr list properties`"
         )));
     }
     Ok(scenario)
@@ -194,7 +197,7 @@ fn case(
     let records: Vec<Record> = records.into_iter().collect::<Result<_, _>>()?;
     let wrong = disappointments(scenario, &records);
     let claim = match &wrong[..] {
-        [] => format!("as expected under {} seeds", records.len()),
+        [] => format!("as expected with {} seeds", records.len()),
         [only] => only.clone(),
         [first, more @ ..] => format!("{first}; and {} more", more.len()),
     };
@@ -226,45 +229,48 @@ fn one(
     let (mut unexpected, mut outcome) = match without_idle_faults(scenario, &record) {
         None => outcome(finding, &record, scenario),
         Some(rest) => {
-            let list = written::list(&rest.faults, &Vocabulary::of(registry));
+            let list = written::standard_list(&rest.faults, &Vocabulary::of(registry));
             let which =
                 WhichRun { set: SetArgs { sets: vec![format!("fault={list}")] }, ..which.clone() };
             (judged, unhindered) = (rest, which.simulate(registry.clone(), Watch::default())?);
             let (unexpected, outcome) = outcome(finding, &unhindered.record, &judged);
-            (unexpected, format!("{outcome} without the faults whose step never comes"))
+            (unexpected, format!("{outcome} after removing the faults that were never triggered"))
         }
     };
     // A user's process that looks at a clock or throws dice is not mended by being lucky.
     let is_another = finding.digests[1] != hex(record.history_digest);
     for _ in 0..REPEATS {
         if unexpected.is_none() && is_another && run()?.digest != record.digest {
-            (unexpected, outcome) = (Some(Told::INCONCLUSIVE), "it is not deterministic".into());
+            (unexpected, outcome) =
+                (Some(Told::INCONCLUSIVE), "the run is not deterministic".into());
         }
     }
     let is_to_hold = scenario.expect.verdict != Some(ExpectedVerdict::Violated);
     let mut changes = changes(finding, &record, registry);
     if !(scenario.expect.measures.is_empty() && scenario.expect.phases.is_empty()) {
-        changes += "; the bounds of [expect] are not judged in a finding";
+        changes += "; bounds in [expect] are ignored in a finding";
     }
     let may_be_luck = unexpected.is_none() && is_to_hold && is_another && 0 < runs;
     if may_be_luck && is_given_up {
-        outcome += " in this run, which is too long to be tried at other moments";
+        outcome += " in this run, which is too long to retry with other fault timings";
     } else if may_be_luck {
         match fuzz::at_other_moments(file, finding, runs, registry, pool)? {
             Moved::Held { held, unseen } => {
-                outcome += &format!(", also with its faults at {held} of {runs} other moments");
+                outcome += &format!(", also with {held} of {runs} other fault timings");
                 if 0 < unseen {
-                    outcome += &format!(", and was not seen to at {unseen}");
+                    outcome += &format!(" ({unseen} inconclusive)");
                 }
                 unexpected = (held <= unseen).then_some(Told::INCONCLUSIVE);
             }
             Moved::Breaks { property, reproduce } => {
                 unexpected = Some(property);
                 outcome += &match property == finding.property {
-                    true => " in this run, but is not mended".to_string(),
-                    false => format!(", but at other moments its faults break {property}"),
+                    true => {
+                        " in this run, but is still violated with other fault timings".to_string()
+                    }
+                    false => format!(", but other fault timings violate {property}"),
                 };
-                changes.push_str(&format!(". It breaks in:\n     {reproduce}"));
+                changes.push_str(&format!(". To reproduce:\n     {reproduce}"));
             }
         }
     }
@@ -316,19 +322,19 @@ fn outcome<'a>(
     let idle = struck.iter().filter(|has_struck| !**has_struck).count();
     match broken().next() {
         _ if broken().any(|property| property == own) => {
-            ((!is_to_break).then_some(own), format!("{own} breaks"))
+            ((!is_to_break).then_some(own), format!("{own} is violated"))
         }
         _ if is_to_break => (Some(own), format!("{own} holds")),
-        Some(other) => (Some(other), format!("{other} breaks in place of {own}")),
+        Some(other) => (Some(other), format!("{other} is violated instead of {own}")),
         None if struck.contains(&false) && !struck.contains(&true) => {
-            (Some(Told::INCONCLUSIVE), "none of its faults strikes any more".to_string())
+            (Some(Told::INCONCLUSIVE), "none of the finding's faults were injected".to_string())
         }
         None if needs_clients && scenario.loads.is_empty() => {
-            (Some(Told::INCONCLUSIVE), "the design has no workload any more".to_string())
+            (Some(Told::INCONCLUSIVE), "the design no longer has a workload".to_string())
         }
         None => match record.gaps.iter().find(|gap| gap.hides(own)) {
-            Some(gap) => (Some(Told::INCONCLUSIVE), format!("{own} was not seen to hold: {gap}")),
-            None if 0 < idle => (None, format!("{own} holds ({idle} of its faults never struck)")),
+            Some(gap) => (Some(Told::INCONCLUSIVE), format!("{own} could not be checked: {gap}")),
+            None if 0 < idle => (None, format!("{own} holds (faults not injected: {idle})")),
             None => (None, format!("{own} holds")),
         },
     }
@@ -348,12 +354,12 @@ fn changes(finding: &Finding, record: &Record, registry: &Registry) -> String {
     }
     let now = compare::models(registry);
     let moved = finding.models.iter().filter_map(|(name, then)| {
-        let now = now.get(name).map_or("gone", String::as_str);
+        let now = now.get(name).map_or("removed", String::as_str);
         (now != then).then(|| format!("{name} {then} -> {now}"))
     });
     let moved: Vec<String> = moved.collect();
     match moved.is_empty() {
-        true => "another run than the stored one, though no model has a new version".to_string(),
-        false => format!("judged again with new models: {}", moved.join(", ")),
+        true => "the run differs from the saved one; model versions are unchanged".to_string(),
+        false => format!("model versions changed: {}", moved.join(", ")),
     }
 }

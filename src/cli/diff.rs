@@ -28,7 +28,8 @@ fn meant(which: WhichRun, seed: u64, registry: &Registry) -> Result<WhichRun, Fa
         let again = stored.which.simulate(registry.clone(), Watch::default())?.record;
         if hex(again.history_digest) != stored.history_digest {
             return Err(Failure::BadInput(format!(
-                "{0}: its scenario or a model has changed since; see `hadr replay {0}`",
+                "{0}: the scenario or a model has changed since this run was saved; see `hadr \
+                 replay {0}`",
                 which.scenario
             )));
         }
@@ -72,15 +73,15 @@ pub(super) fn first_difference(one: &WhichRun, other: &str, registry: Registry) 
     };
     let common = left.iter().zip(&right).take_while(same).count();
     if common == left.len() && common == right.len() {
-        print(&format!("the same history: {common} entries"));
+        print(&format!("the histories are identical: {common} events"));
         return Ok(());
     }
-    let mut out = format!("the same for {common} entries\n");
+    let mut out = format!("the histories differ after {common} identical events\n");
     for (_, line) in &left[common.saturating_sub(BEFORE)..common] {
         let _ = writeln!(out, "  {line}");
     }
     for (sign, side) in [("-", &left), ("+", &right)] {
-        let line = side.get(common).map_or("nothing more", |(_, line)| line);
+        let line = side.get(common).map_or("(end of history)", |(_, line)| line);
         let _ = writeln!(out, "{sign} {line}");
     }
     print(&out);

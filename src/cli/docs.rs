@@ -4,27 +4,27 @@
 //! Never here: text of their own.
 //! Modelled on: clap_complete, clap_mangen.
 
-use clap::{Args, CommandFactory};
+use clap::Args;
 use clap_complete::Shell;
 
 use super::common::print;
-use super::{Cli, Failure, Outcome};
+use super::{Failure, Outcome, help};
 use crate::scenario::{Vocabulary, schema as scenario_schema};
 use crate::systems::Registry;
 
-/// Print the JSON Schema of a scenario
+/// Print the JSON Schema for scenario files
 #[derive(Args)]
 pub(super) struct SchemaArgs {}
 
-/// Print completions for a shell
+/// Print a shell completion script
 #[derive(Args)]
 pub(super) struct CompletionsArgs {
-    /// Which shell
+    /// Shell to generate the script for
     #[arg(value_enum)]
     shell: Shell,
 }
 
-/// Print the manual page
+/// Print the manual page in roff format
 #[derive(Args)]
 pub(super) struct ManArgs {}
 
@@ -35,14 +35,14 @@ pub(super) fn schema(_args: &SchemaArgs, registry: &Registry) -> Outcome {
 
 pub(super) fn completions(args: &CompletionsArgs) -> Outcome {
     let mut text = Vec::new();
-    clap_complete::generate(args.shell, &mut Cli::command(), "hadr", &mut text);
+    clap_complete::generate(args.shell, &mut help::command(), "hadr", &mut text);
     print(&String::from_utf8_lossy(&text));
     Ok(())
 }
 
 pub(super) fn man(_args: &ManArgs) -> Outcome {
     let mut text = Vec::new();
-    let page = clap_mangen::Man::new(Cli::command());
+    let page = clap_mangen::Man::new(help::command());
     page.render(&mut text).map_err(|error| Failure::BadInput(error.to_string()))?;
     print(&String::from_utf8_lossy(&text));
     Ok(())

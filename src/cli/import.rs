@@ -19,48 +19,48 @@ use crate::systems::Registry;
 /// The operator's own files.
 #[derive(Args)]
 pub(super) struct UpstreamArgs {
-    /// hdfs-site.xml; may be given several times, the last one wins
+    /// hdfs-site.xml (repeatable; later files take precedence)
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     hdfs_site: Vec<String>,
 
-    /// core-site.xml; may be given several times, the last one wins
+    /// core-site.xml (repeatable; later files take precedence)
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     core_site: Vec<String>,
 
-    /// hive-site.xml of the Metastores; may be given several times, the last one wins
+    /// hive-site.xml of the Hive Metastore (repeatable; later files take precedence)
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     hive_site: Vec<String>,
 
-    /// Variables of containers (HDFS-SITE.XML_key=value): an env file, or a config map or compose
-    /// file that ends in .yaml or .yml; may be given several times
+    /// Container environment variables (HDFS-SITE.XML_key=value) in an env file, or in a ConfigMap
+    /// or Compose file ending in .yaml or .yml (repeatable)
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     env_file: Vec<String>,
 
-    /// my.cnf of the Metastores' database; may be given several times, in the order of reading
+    /// my.cnf of the Metastore database (repeatable; files are read in order)
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     my_cnf: Vec<String>,
 
-    /// patroni.yml of a PostgreSQL member; give that of each
+    /// patroni.yml (repeat for each PostgreSQL member)
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     patroni_yml: Vec<String>,
 
-    /// orchestrator.conf.json of who promotes a MySQL replica
+    /// orchestrator.conf.json for MySQL failover
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     orchestrator_conf: Option<String>,
 
-    /// haproxy.cfg of what balances Metastores, Impala daemons or databases
+    /// haproxy.cfg of the load balancer for Metastores, Impala daemons or databases
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     haproxy_cfg: Option<String>,
 
-    /// keepalived.conf of what holds the Metastores' address, or balances them (LVS)
+    /// keepalived.conf for the Metastore's virtual IP address or LVS load balancer
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     keepalived_conf: Option<String>,
 
-    /// Flag file of impalad, statestored or catalogd; may be given several times
+    /// Flag file of impalad, statestored or catalogd (repeatable)
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     impala_flags: Vec<String>,
 
-    /// zoo.cfg of the ensemble
+    /// zoo.cfg of the ZooKeeper ensemble
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     zoo_cfg: Option<String>,
 
@@ -68,7 +68,7 @@ pub(super) struct UpstreamArgs {
     #[arg(long, value_name = "FILE", help_heading = "Configuration")]
     hosts: Option<String>,
 
-    /// Release of Hadoop: hadoop-3.3 or hadoop-3.4
+    /// Hadoop version to model: hadoop-3.3 or hadoop-3.4
     #[arg(long, value_name = "NAME", help_heading = "Configuration")]
     profile: Option<String>,
 }
@@ -95,22 +95,22 @@ impl UpstreamArgs {
     }
 }
 
-/// Make a scenario of the operator's own files
+/// Convert a cluster's configuration files into a scenario
 ///
 /// Reads hdfs-site.xml, core-site.xml, hive-site.xml, zoo.cfg, my.cnf, patroni.yml,
-/// orchestrator.conf.json, haproxy.cfg, keepalived.conf, the flag files of Impala's daemons, and
-/// the variables of containers.
+/// orchestrator.conf.json, haproxy.cfg, keepalived.conf, Impala flag files and container
+/// environment variables. Assumptions and unused keys are listed on standard error.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct ImportArgs {
     #[command(flatten)]
     upstream: UpstreamArgs,
 
-    /// Write the scenario there instead of printing it
+    /// Write the scenario to this file instead of standard output
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
 
-    /// Do not list remarks and unused keys on stderr
+    /// Do not list notes and unused keys on standard error
     #[arg(long)]
     quiet: bool,
 }
@@ -134,8 +134,8 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
         for lost in lost_by_import((files, imported.clone()), Vocabulary::of(registry))? {
             let (id, title) = (lost.rule.id, lost.rule.title);
             complain(&format!(
-                "lethal: {title} ({id}); the scenario runs as if that were mended, `hadr check` \
-                 of these files says more"
+                "critical: {title} ({id}); the scenario behaves as if this were fixed; run `hadr \
+                 check` on the original files for details"
             ));
         }
     }
@@ -144,7 +144,7 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
         Some(path) => {
             let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
             let name = name.ok_or_else(|| {
-                Failure::BadInput(format!("{}: not the name of a file", path.display()))
+                Failure::BadInput(format!("{}: --output needs a file name", path.display()))
             })?;
             let folder = path.parent().unwrap_or(std::path::Path::new("."));
             write_files(folder, &[(name, imported.toml.into_bytes())])?;

@@ -41,7 +41,10 @@ impl<T: Clone + Serialize + DeserializeOwned> Kept<T> {
         let lines = text[..good_bytes].split(is_end).skip(1);
         let known = BTreeMap::from_iter(lines.filter_map(|line| serde_json::from_slice(line).ok()));
         if !known.is_empty() {
-            complain(&format!("{} runs are known from an interrupted campaign", known.len()));
+            complain(&format!(
+                "resuming an interrupted campaign: {} runs already completed",
+                known.len()
+            ));
         }
         Kept { path, head, known, good_bytes, file: OnceLock::new() }
     }

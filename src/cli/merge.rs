@@ -7,6 +7,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Parser};
+use serde_json::Value;
 
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, program, quoted, unquoted};
@@ -20,16 +21,17 @@ use crate::systems::Registry;
 /// So many missing parts are named at most.
 const MISSING_TOLD: usize = 20;
 
-/// Merge the parts of a campaign that `compare`, `sweep`, `years` or `fuzz` ran with --shard
+/// Merge the shards written by `compare`, `sweep`, `years` or `fuzz` with --shard
 ///
-/// Gives the same bytes as the campaign on one machine. Run it where the scenario files are.
+/// The result is byte-identical to running the whole campaign on one machine. The scenario files
+/// must be available at the same paths as when the shards were run.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 #[command(mut_arg("out", |out| {
-    out.default_value("reports/out/merged").help("Write there what the campaign writes")
+    out.default_value("reports/out/merged").help("Directory for the merged results")
 }))]
 pub(super) struct MergeArgs {
-    /// All files of one campaign, in any order
+    /// All shard files of one campaign, in any order
     #[arg(required = true, value_name = "SHARD")]
     shards: Vec<PathBuf>,
 
@@ -41,6 +43,22 @@ pub(super) struct MergeArgs {
 
     #[command(flatten)]
     output: OutputArgs,
+}
+
+/// Parses the command line stored in a shard header.
+fn stored_command(header: &Value) -> Option<Command> {
+    let words = unquoted(header["command"].as_str()?)?;
+    Cli::try_parse_from(words).ok().map(|cli| cli.command)
+}
+
+/// Returns a shard header with current flag names, so that headers that differ only by an alias
+/// compare equal. Of the commands that write shards, only `fuzz` has aliases.
+fn normalized(header: &Value) -> Value {
+    let mut header = header.clone();
+    if let Some(Command::Fuzz(args)) = stored_command(&header) {
+        header["command"] = args.reproduce().into();
+    }
+    header
 }
 
 /// All parts of one campaign with their paths, in order.
@@ -57,23 +75,28 @@ fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
     }
     shards.sort_by_key(|(_, shard)| shard.part);
     let (first, Shard { asked, part, .. }) = &shards[0];
+    let expected = normalized(asked);
     for (path, shard) in &shards {
-        if shard.asked != *asked || shard.part.of != part.of {
-            return Err(Failure::BadInput(format!("{path} and {first} are of two campaigns")));
+        let is_same_campaign = shard.asked == *asked || normalized(&shard.asked) == expected;
+        if !is_same_campaign || shard.part.of != part.of {
+            return Err(Failure::BadInput(format!(
+                "{path} and {first} belong to different campaigns; all shards need the same \
+                 command, input files, shard count and hadr version"
+            )));
         }
     }
     let of = part.of;
     let missing = (1..=of).filter(|nth| !shards.iter().any(|(_, shard)| shard.part.nth == nth - 1));
-    let mut missing =
-        missing.map(|nth| format!("part {nth} of {of} is missing: --shard {nth}/{of}"));
+    let mut missing = missing
+        .map(|nth| format!("shard {nth} of {of} is missing; run it with --shard {nth}/{of}"));
     let mut told: Vec<String> = missing.by_ref().take(MISSING_TOLD).collect();
-    told.extend(missing.next().map(|_| "and more".to_string()));
+    told.extend(missing.next().map(|_| "further shards are missing".to_string()));
     if !told.is_empty() {
         return Err(Failure::BadInput(told.join("\n       ")));
     }
     if shards.len() as u64 != of {
         return Err(Failure::BadInput(format!(
-            "{of} parts make the whole, here are {}",
+            "expected {of} shards, found {}; pass each shard once",
             shards.len()
         )));
     }
@@ -88,10 +111,10 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
         quoted(&[program().into(), "merge".into()]),
     )?;
     let (first, Shard { asked, .. }) = &shards[0];
-    let unknown =
-        Failure::BadInput(format!("{first}: line 1: it is of no campaign of this version"));
-    let words = asked["command"].as_str().and_then(unquoted).unwrap_or_default();
-    let Ok(Cli { mut command }) = Cli::try_parse_from(words) else { return Err(unknown) };
+    let unknown = Failure::BadInput(format!(
+        "{first}: line 1: this version of hadr cannot merge the stored command"
+    ));
+    let Some(mut command) = stored_command(asked) else { return Err(unknown) };
     let MergeArgs { folder, ci, output, .. } = args;
     let is_compare = matches!(command, Command::Compare(_));
     let unheard = [
@@ -103,7 +126,9 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
         ("--format json", output.format == Format::Json && matches!(command, Command::Sweep(_))),
     ];
     if let Some((flag, _)) = unheard.iter().find(|(_, is_unheard)| *is_unheard) {
-        return Err(Failure::BadInput(format!("{first}: its campaign has no {flag}")));
+        return Err(Failure::BadInput(format!(
+            "{first}: the command that wrote this shard does not support {flag}"
+        )));
     }
     if let Command::Compare(asked) = &mut command {
         let prices = folder.prices.clone().or(asked.folder.prices.take());

@@ -18,6 +18,7 @@ mod diff;
 mod docs;
 mod files;
 pub(crate) mod fuzz;
+mod help;
 mod import;
 mod kept;
 mod lines;
@@ -37,15 +38,19 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::process::ExitCode;
 
-use clap::{Parser, Subcommand};
+use clap::{FromArgMatches, Parser, Subcommand};
 
 use crate::campaign::pool::Panicked;
 use crate::systems::Registry;
 
-/// Simulates the high availability and disaster recovery of the Hadoop stack
+/// Simulate high availability (HA) and disaster recovery (DR) for the Hadoop stack
 ///
-/// Deterministic: the same scenario and seed give the same bytes on any machine and any number of
-/// threads. Every number can be replayed from its seed and is explained by its critical path.
+/// hadr injects faults into a simulated cluster and measures recovery time (RTO), data loss (RPO)
+/// and split brain. The same scenario and seed give identical results on any machine.
+///
+/// A scenario is a TOML file that describes a design (topology, configuration and workload) and the
+/// faults to inject. A disaster is a file that contains only faults. Paths that start with builtin/
+/// name files included in hadr; see `hadr list scenarios`.
 #[derive(Parser)]
 #[command(name = "hadr", version, after_long_help = EXIT_STATUS)]
 struct Cli {
@@ -57,18 +62,18 @@ const EXIT_STATUS: &str = "\
 Exit status:
   0    passed
   1    a property or an objective was violated
-  2    bad usage or bad input
-  3    inconclusive: a fault never struck, a checker gave up, too few runs
-  101  our own bug";
+  2    invalid arguments or input
+  3    inconclusive: a fault was not injected, a checker reached its limit, or too few runs
+  101  internal error (a bug in hadr)";
 
 /// Of commands that measure what disasters do.
 const EXIT_STATUS_OF_DISASTERS: &str = "\
 Exit status:
-  0    measured; disasters may break properties, which is told and fails nothing
-  1    an objective or a gate was missed (`years` and `sweep --screen` judge none)
-  2    bad usage or bad input
-  3    inconclusive: too few runs; in a sweep a fault never struck, or a checker gave up
-  101  our own bug";
+  0    completed; property violations are reported but do not fail the command
+  1    an objective or --fail-if-worse failed (not evaluated by `years` or `sweep --screen`)
+  2    invalid arguments or input
+  3    inconclusive: too few runs; in a sweep, a fault was not injected or a checker hit its limit
+  101  internal error (a bug in hadr)";
 
 #[derive(Subcommand)]
 enum Command {
@@ -119,7 +124,8 @@ type Outcome = Result<(), Failure>;
 
 /// Runs the command line with these systems; a user's crate adds its own to the registry.
 pub fn run(registry: Registry) -> ExitCode {
-    let cli = Cli::parse();
+    let matches = help::command().get_matches();
+    let cli = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let words = Vec::from_iter(words);
     let line = common::quoted(&words);
@@ -128,8 +134,8 @@ pub fn run(registry: Registry) -> ExitCode {
         common::OWN_BUILD.get_or_init(|| name.to_string_lossy().into_owned());
     }
     let whose = match is_own_build {
-        true => "of a system that was added to hadr, or of hadr: see where it panicked",
-        false => "of hadr, not of the scenario; please report it",
+        true => "in hadr or in a system added to it; see the panic location above",
+        false => "in hadr, not in the scenario; please report it",
     };
     match caught(line, || dispatch(cli.command, registry)) {
         Ok(()) => ExitCode::SUCCESS,

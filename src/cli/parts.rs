@@ -25,9 +25,8 @@ use crate::systems::Registry;
 /// Flags of every campaign that can be cut.
 #[derive(Args, Default)]
 pub(super) struct PartArgs {
-    /// Run this part only, the third of eight say, and keep it in a file for `hadr merge`,
-    /// whose status is the verdict
-    #[arg(long, value_name = "3/8", value_parser = part, help_heading = "Reproduction")]
+    /// Run only shard K of N, such as 3/8, and save it for `hadr merge`, which gives the verdict
+    #[arg(long, value_name = "K/N", value_parser = part, help_heading = "Reproduction")]
     pub(super) shard: Option<Part>,
 
     /// Under `hadr merge`: all parts in their order, each with its path.
@@ -40,7 +39,8 @@ fn part(text: &str) -> Result<Part, String> {
     let read =
         text.split_once('/').and_then(|(nth, of)| Some((nth.parse().ok()?, of.parse().ok()?)));
     let part = read.filter(|(nth, of): &(u64, u64)| (1..=*of).contains(nth));
-    part.map(|(nth, of)| Part { nth: nth - 1, of }).ok_or("expected 1/8 to 8/8, say".to_string())
+    part.map(|(nth, of)| Part { nth: nth - 1, of })
+        .ok_or("expected K/N with K from 1 to N, such as 3/8".to_string())
 }
 
 /// The whole.
@@ -107,7 +107,8 @@ impl PartArgs {
             // The command is the parts' own, but for what `merge` was told: other prices.
             if ["version", "models", "inputs"].iter().any(|key| first.asked[key] != asked[key]) {
                 return Err(bad(
-                    "the scenarios or hadr itself have changed since the parts were run",
+                    "the scenarios or hadr have changed since the shards were run; use the \
+                     original files and version, or rerun all shards",
                 ));
             }
             let read = |(path, shard): &(String, Shard)| {
@@ -115,17 +116,17 @@ impl PartArgs {
             };
             let parts = self.merged.iter().map(read).collect::<Result<_, _>>()?;
             let whole = interleave(parts, campaign.pieces);
-            return whole.map(Some).ok_or_else(|| bad("a part lacks some of its runs"));
+            return whole.map(Some).ok_or_else(|| bad("a shard is missing some runs; rerun it"));
         }
         let pieces = run()?;
         let Some(part) = self.shard else { return Ok(Some(pieces)) };
         if (pieces.len() as u64) < part.size(campaign.pieces) {
-            return Err(bad("the part is not finished, and has no file yet"));
+            return Err(bad("the shard did not finish, so its file was not written; rerun it"));
         }
         let text = shard::write(&asked, part, &pieces);
         let (folder, style) = campaign.out;
         let path = folder.join(format!("shard-{}-of-{}.jsonl", part.nth + 1, part.of));
-        write_file(&path, text.map_err(|error| bad(&format!("the part: {error}")))?)?;
+        write_file(&path, text.map_err(|error| bad(&format!("cannot encode shard: {error}")))?)?;
         self.written(folder);
         style.print(&path.display().to_string());
         Ok(None)

@@ -23,24 +23,27 @@ use crate::runner::{Session, Watch, Watched};
 use crate::scenario::{FileReader, Vocabulary};
 use crate::systems::Registry;
 
-/// Run what was stored again: a run, a campaign, or findings of `hadr fuzz`
+/// Rerun a saved run, comparison or fuzzing finding and check the result
 ///
-/// A run.json or manifest.json is to give the same digests. A finding, or each of a folder, is
-/// judged again: it fails as long as its property breaks, unless its file expects that. Since any
-/// change can move a fault off its moment, a run that has become another one is not believed alone:
-/// its faults are tried at other moments too. A scenario with `[expect]` is held against that.
+/// A run.json or manifest.json passes if the new history has the same digest as the saved one. A
+/// scenario with an `[expect]` table passes if it meets those expectations.
+///
+/// A finding from `hadr fuzz` fails while its property is still violated, unless the file expects
+/// the violation. A change can hide a bug just by shifting the timing, so a finding that no longer
+/// reproduces is also retried with different fault timings.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct ReplayArgs {
-    /// One run.json or manifest.json; or findings, scenarios that expect something, folders of them
+    /// One run.json or manifest.json, or any number of findings, scenarios with `[expect]`, and
+    /// directories that contain them
     #[arg(required = true, value_name = "FILE")]
     files: Vec<String>,
 
-    /// Runs with the faults of a finding that no longer shows, at other moments; 0: its own decides
+    /// Number of other fault timings to try when a finding no longer reproduces; 0 disables this
     #[arg(long, value_name = "N", default_value_t = 256)]
     runs: u64,
 
-    /// Threads; all cores if nothing is said
+    /// Number of threads [default: all cores]
     #[arg(long, value_name = "N")]
     jobs: Option<NonZeroUsize>,
 
@@ -58,8 +61,10 @@ pub(super) struct Stored {
 /// The command that a stored file says repeats it.
 fn command(file: &str, stored: &Value) -> Result<Command, Failure> {
     let bad = |why: &str| Failure::BadInput(format!("{file}: {why}"));
-    let line = stored["reproduce"].as_str().ok_or_else(|| bad("it has no field \"reproduce\""))?;
-    let words = unquoted(line).ok_or_else(|| bad("its field \"reproduce\" is no command"))?;
+    let line = stored["reproduce"]
+        .as_str()
+        .ok_or_else(|| bad("missing field \"reproduce\"; expected a run.json or manifest.json"))?;
+    let words = unquoted(line).ok_or_else(|| bad("field \"reproduce\" is not a valid command"))?;
     Cli::try_parse_from(words).map(|cli| cli.command).map_err(|error| bad(&error.to_string()))
 }
 
@@ -91,11 +96,13 @@ pub(super) fn run(args: &ReplayArgs, registry: Registry) -> Outcome {
 /// A stored run or campaign.
 fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
     if 1 < args.files.len() {
-        let why = "expected a finding, a scenario or a folder; replay a run or a campaign alone";
+        let why = "expected a finding, scenario or directory; replay a run.json or manifest.json \
+                   on its own";
         return Err(Failure::BadInput(format!("{file}: {why}")));
     }
     if args.ci.is_asked() {
-        let why = "--junit and --sarif tell of findings; of a run or a campaign the status tells";
+        let why = "--junit and --sarif apply only to findings and scenarios; use the exit status \
+                   for a run.json or manifest.json";
         return Err(Failure::BadInput(format!("{file}: {why}")));
     }
     let stored = read_json(file)?;
@@ -126,8 +133,8 @@ fn one(file: &str, stored: &Stored, registry: Registry) -> Outcome {
         return Ok(());
     }
     if found[1] == *wanted[1] {
-        let why = "by version, or because one run was traced";
-        print(&format!("same history ({}); kernel events differ {why}", found[1]));
+        let why = "because the hadr version changed or one run was traced";
+        print(&format!("same history ({}); internal events differ {why}", found[1]));
         return Ok(());
     }
     complain(&format!("history digest: stored {}, now {}", wanted[1], found[1]));
@@ -153,7 +160,7 @@ fn parted(file: &str, now: &str) -> Option<String> {
         let (then, today) = (stored.next(), now.next());
         then.or(today)?; // both ended
         if entry(then) != entry(today) {
-            let [then, today] = [then, today].map(|line| line.unwrap_or("nothing more"));
+            let [then, today] = [then, today].map(|line| line.unwrap_or("(end of history)"));
             return Some(format!("first event that differs\n  stored {then}\n  now    {today}"));
         }
     }
@@ -185,7 +192,10 @@ fn first_difference(again: &WhichRun, registry: Registry) -> Outcome {
             break;
         }
     }
-    complain("two runs of this version agree: the scenario or a model has changed since");
+    complain(
+        "this version is deterministic, so the scenario or a model has changed since the run was \
+         saved",
+    );
     Ok(())
 }
 
@@ -199,10 +209,13 @@ fn many(stored: &Value, mut again: compare::CompareArgs, registry: Registry) -> 
     if found == wanted {
         let cells = comparison.plan.cells.len();
         let runs = comparison.plan.runs;
-        print(&format!("same campaign: {cells} cells of {runs} runs, digest of digests {found}"));
+        print(&format!(
+            "same campaign: {cells} design/disaster pairs, {runs} runs each, combined digest \
+             {found}"
+        ));
         return Ok(());
     }
-    complain(&format!("digest of digests: stored {wanted}, now {found}"));
+    complain(&format!("combined digest: stored {wanted}, now {found}"));
     for (name, version) in &models {
         let before = stored["models"][name].as_str().unwrap_or("none");
         if before != version {

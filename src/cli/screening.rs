@@ -17,6 +17,7 @@ use crate::campaign::summary::Summary;
 use crate::campaign::sweep::{Axis, between};
 use crate::report::compare_page::Screened;
 use crate::runner::{Session, Watch};
+use crate::scenario::aliases::standard_name;
 use crate::scenario::model::{Disaster, Settings, Written};
 use crate::scenario::{Document, Scenario, Vocabulary, load};
 use crate::systems::Registry;
@@ -57,7 +58,9 @@ pub(super) fn knobs(
         if places.is_empty() || families.values().any(is_here) {
             places.push(format!("config.{}", last.unwrap_or(section).name));
         }
-        for path in places.iter().map(|place| format!("{place}.{}", key.name())) {
+        for path in
+            places.iter().map(|place| format!("{place}.{}", standard_name("keys", key.name())))
+        {
             if knobs.iter().all(|other| other.path != path) {
                 let can = values.iter().filter(|value| can_be(format!("{path}={value}")));
                 knobs.extend(at_levels(path.clone(), &can.collect::<Vec<_>>()));
@@ -93,7 +96,7 @@ pub(super) fn of_designs(
         };
         let disaster = grid.disasters.iter().find(|one| one.name == cell.disaster);
         let Some(one) = of_design(args, (design, disaster), &cell.disaster, registry)? else {
-            complain(&format!("interrupted: from {name} on no design is screened"));
+            complain(&format!("interrupted: {name} and the remaining designs were not screened"));
             break;
         };
         screened.push(one);

@@ -30,37 +30,39 @@ use crate::runner::record::Record;
 use crate::scenario::{Document, Scenario, Vocabulary};
 use crate::systems::Registry;
 
-/// Turn one knob or two through their values, or find out which knobs matter
+/// Vary parameters of a design and measure their effect on RTO and RPO
 ///
-/// `--over config.hdfs.hadr.distcp.interval=300..7200` gives a table and a curve; a second `--over`
-/// gives a map, and further ones more of its rows. `--screen` turns every number that stands below
-/// `config` in the design through its range, by Morris' method, and ranks them by what they do to
-/// RTO and RPO; it judges no objectives.
+/// One --over produces a table and a curve. A second produces a heat map, and any further ones add
+/// rows to it.
+///
+/// --screen instead varies every numeric setting under `config` in the design across its range, and
+/// ranks the settings by their effect (Morris screening). It does not evaluate objectives.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS_OF_DISASTERS)]
 pub(super) struct SweepArgs {
-    /// A design, and a disaster unless it has faults of its own
+    /// A design file and a disaster file, or one scenario file that defines its own faults
     #[arg(required = true, num_args = 1..=2)]
     files: Vec<String>,
 
-    /// What is turned: values with commas, or the round numbers of a range
+    /// Parameter to vary (repeatable): PATH=1,2,3 for a list, or PATH=5s..300s for both ends of a
+    /// range and the round numbers between them
     #[arg(long, value_name = "PATH=VALUES", value_parser = Axis::parse,
           required_unless_present = "screen", conflicts_with = "screen")]
     over: Vec<Axis>,
 
-    /// Rank what the design sets by its effect
+    /// Rank the design's numeric settings by their effect on RTO and RPO
     #[arg(long)]
     screen: bool,
 
     #[command(flatten)]
     set: SetArgs,
 
-    /// Replications of each point; of a screening, trajectories
+    /// Runs per parameter combination; with --screen, the number of Morris trajectories
     #[arg(long, value_name = "N", default_value_t = 20, help_heading = "Reproduction",
           value_parser = clap::value_parser!(u64).range(1..=RUNS_MAX))]
     runs: u64,
 
-    /// Seed of the first replication; the k-th has this plus k
+    /// Seed of the first run; later runs use consecutive seeds
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
           value_parser = clap::value_parser!(u64).range(..1 << 63))]
     seed: u64,
@@ -68,11 +70,11 @@ pub(super) struct SweepArgs {
     #[command(flatten)]
     pub(super) parts: PartArgs,
 
-    /// Threads; all cores if nothing is said
+    /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
 
-    /// Write runs.csv and the plots there
+    /// Directory for runs.csv and the plots
     #[arg(long, value_name = "DIR", default_value = "reports/out/sweep", help_heading = "Output")]
     pub(super) out: PathBuf,
 
@@ -121,10 +123,13 @@ impl SweepArgs {
                 }
             }
         }
-        let design = design.ok_or_else(|| bad("no design: one file needs a [topology]"))?;
+        let design =
+            design.ok_or_else(|| bad("no design given; one file must have a [topology]"))?;
         match disaster {
             Some(disaster) => design.under(&disaster, words).map_err(|why| bad(&why)),
-            None if self.files.len() == 2 => Err(bad("two designs; `hadr compare` compares them")),
+            None if self.files.len() == 2 => {
+                Err(bad("both files are designs; use `hadr compare` to compare designs"))
+            }
             None => Ok(design),
         }
     }
@@ -173,10 +178,11 @@ impl SweepArgs {
     fn turn(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
         let points = points(&self.over).map_err(Failure::BadInput)?;
         let is_set = |axis: &&Axis| {
-            self.set.sets.iter().any(|set| set.split('=').next().map(str::trim) == Some(&axis.path))
+            let mut paths = self.set.sets.iter().filter_map(|set| set.split('=').next());
+            paths.any(|path| axis.varies(path.trim()))
         };
         if let Some(Axis { path, .. }) = self.over.iter().find(is_set) {
-            let why = format!("{path} is both set and turned; leave --set or --over out");
+            let why = format!("{path} is given to both --set and --over; remove one of them");
             return Err(Failure::BadInput(why));
         }
         let mut scenarios = Vec::new();
@@ -205,14 +211,17 @@ impl SweepArgs {
         self.parts.written(&self.out);
         tell_older_plots(&self.out, &files);
         if files.len() == 1 && !self.style.quiet {
-            complain("nothing is drawn: no time is above 0, or runs are too few for an interval");
+            complain(
+                "no plots written: all durations are 0, or there are too few runs for a \
+                 confidence interval",
+            );
         }
         let names: Vec<&str> = self.over.iter().map(Axis::name).collect();
         self.style.print(&report::sweep_text::table(&summary, &names, self.style.paint()));
         for (cell, runs) in comparison.plan.cells.iter().zip(&comparison.records) {
             self.tell_broken(&cell.architecture, runs.iter());
         }
-        self.style.print(&format!("repeat it: {}", self.reproduce()));
+        self.style.print(&format!("reproduce: {}", self.reproduce()));
         let written: Vec<&str> = files.iter().map(|(name, _)| name.as_str()).collect();
         self.style.print(&format!("written to {}: {}", self.out.display(), written.join(", ")));
         self.style.end_with(&summary.verdict(), &self.reproduce())?;
@@ -252,7 +261,8 @@ impl SweepArgs {
         let file = file.expect("a design was read");
         let knobs = screening::knobs((file, &self.set.sets), &turned, (registry, words))?;
         if knobs.is_empty() {
-            let message = "the design sets no number below `config` that could be turned";
+            let message = "nothing to screen: the design has no numeric setting under `config` \
+                           that can be varied; add one with --set, or use --over";
             return Err(Failure::BadInput(message.to_string()));
         }
         let campaign = self.campaign(vec![input(&design)], registry);
@@ -264,8 +274,8 @@ impl SweepArgs {
         for ranking in rankings(&knobs, &walked) {
             self.style.print(&report::sweep_text::ranking(&ranking, self.style.paint()));
         }
-        self.tell_broken("all points", walked.iter().flatten());
-        self.style.print(&format!("repeat it: {}", self.reproduce()));
+        self.tell_broken("all combinations", walked.iter().flatten());
+        self.style.print(&format!("reproduce: {}", self.reproduce()));
         self.parts.written(&self.out);
         doubt(walked.iter().flatten())
     }
@@ -302,7 +312,7 @@ pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
         let set = SetArgs { sets: args.set.sets.iter().cloned().chain(turned).collect() };
         tell_of_keys(&Vec::from_iter(args.files.iter().map(|file| (&**file, &set))), &words);
         if args.scenario(&[], &words).is_ok_and(|design| design.is_architecture()) {
-            complain("nothing fails in these runs: name a disaster behind the design");
+            complain("warning: these runs inject no faults; add a disaster file after the design");
         }
     }
     if args.screen { args.rank(registry, &words) } else { args.turn(registry, &words) }
@@ -315,6 +325,10 @@ fn tell_older_plots(folder: &Path, written: &[(String, Vec<u8>)]) {
     older.retain(|name| name.ends_with(".svg") && written.iter().all(|(new, _)| new != name));
     older.sort();
     if !older.is_empty() {
-        complain(&format!("not of this sweep, in {}: {}", folder.display(), older.join(", ")));
+        complain(&format!(
+            "warning: {} also contains plots that are not from this sweep: {}",
+            folder.display(),
+            older.join(", ")
+        ));
     }
 }

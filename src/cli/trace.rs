@@ -23,66 +23,67 @@ use crate::systems::Registry;
 /// What a trace becomes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Form {
-    /// A line an event
+    /// One line per event
     Text,
-    /// A space-time diagram, with its messages if they are 400 or fewer
+    /// Space-time diagram; includes messages if there are at most 400
     Svg,
     /// Trace events for <https://ui.perfetto.dev>
     Perfetto,
-    /// A log with vector clocks for ShiViz, which is at its best below 1,000 events: see --past
+    /// ShiViz log with vector clocks; works best below 1,000 events (filter with --causes)
     Shiviz,
-    /// A Jepsen history of requests in EDN: times and outcomes, no keys or values
+    /// Jepsen history in EDN: request times and outcomes, without keys or values
     Edn,
 }
 
-/// Show a run event by event, draw it, or export it for a trace viewer
+/// List the events of a run, draw them, or export them to a trace viewer
 ///
-/// In place of a scenario, a run.json that `hadr run --out` wrote will do: its run is repeated.
-/// Without --from, --to and --past the worst outage is shown, as far as to the first violation,
-/// with a second before and after.
+/// Accepts a scenario, or a run.json from `hadr run --out`, which is simulated again. Without
+/// --from, --to or --causes, the trace covers the worst outage and the first violation, with a
+/// margin of one second on each side.
 #[derive(Args)]
 pub(super) struct TraceArgs {
     #[command(flatten)]
     which: WhichRun,
 
-    /// Only this process, or all of this role
+    /// Show only this process, or all processes with this role (repeatable)
     #[arg(long = "process", value_name = "NAME", help_heading = "Filter")]
     who: Vec<String>,
 
-    /// Only events and messages whose name has this in it: `journal`, `timer`, `HAService`
+    /// Show only events and messages whose name contains this text, such as `journal` or `timer`
     #[arg(long, value_name = "WORD", default_value = "", help_heading = "Filter")]
     kind: String,
 
-    /// Nothing before: a time of the run, in seconds unless it has a unit
+    /// Start at this simulated time (seconds, unless a unit is given)
     #[arg(long, value_name = "TIME", value_parser = moment, help_heading = "Filter")]
     from: Option<SimTime>,
 
-    /// Nothing after
+    /// End at this simulated time (seconds, unless a unit is given)
     #[arg(long, value_name = "TIME", value_parser = moment, help_heading = "Filter")]
     to: Option<SimTime>,
 
-    /// Only the chains of causes of this event, and the faults before it: its number as
-    /// `hadr trace` shows it
-    #[arg(long, value_name = "EVENT", help_heading = "Filter")]
+    /// Show only the events that caused this event, and earlier faults; EVENT is an event number
+    /// from the text output
+    #[arg(long = "causes", alias = "past", value_name = "EVENT", help_heading = "Filter")]
     past: Option<u64>,
 
-    /// The audit instead: how the clients read their writes back when the run was over
+    /// Show the audit after the run, in which clients read back their writes to detect data loss
     #[arg(long, conflicts_with = "path", help_heading = "Filter")]
     audit: bool,
 
-    /// Only the critical path of this service's worst outage: what its phases are made of
+    /// Show only the critical path of this service's worst outage
     #[arg(long, value_name = "SERVICE", help_heading = "Filter")]
     path: Option<String>,
 
-    /// Show instead where the history of this other run parts from it: a scenario, a finding or a
-    /// run.json. A design without faults comes under the same disaster; --set and --plant are of
-    /// the first run alone
+    /// Show the first difference from another run: a scenario, a finding or a run.json
+    ///
+    /// If FILE is a design without faults, --under applies to both runs. --set and --inject-bug
+    /// apply only to the first.
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     #[arg(conflicts_with_all = ["format", "output", "who", "kind", "from", "to", "past", "path"])]
     #[arg(conflicts_with = "audit")]
     diff: Option<String>,
 
-    /// What is written
+    /// Output format
     #[arg(long, value_enum, default_value_t = Form::Text, help_heading = "Output")]
     format: Form,
 
@@ -140,7 +141,8 @@ fn explained(name: &str, record: &Record) -> Result<usize, Failure> {
         let names: Vec<_> = explained.map(|(_, service)| service.name.as_str()).collect();
         let names = if names.is_empty() { "none".to_string() } else { names.join(", ") };
         Failure::BadInput(format!(
-            "--path {name}: expected a service whose outage has ended; this run has {names}"
+            "--path {name}: expected a service that recovered from an outage; in this run: \
+             {names}"
         ))
     })
 }
@@ -149,19 +151,24 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let file = &args.which.scenario;
     let stored = if file.ends_with(".json") { replay::stored_run(file)? } else { None };
     if stored.is_some() && args.which.has_flags() {
-        let why = "a stored run is repeated as it was; for another one, name its scenario";
+        let why = "a saved run cannot be modified; pass its scenario file to change the seed or \
+                   settings";
         return Err(Failure::BadInput(format!("{file}: {why}")));
     }
     let real = |path: &Path| path.canonicalize().ok();
     if args.output.as_deref().and_then(real).is_some_and(|to| real(Path::new(file)) == Some(to)) {
-        return Err(Failure::BadInput(format!("{file}: -o would replace what is traced")));
+        return Err(Failure::BadInput(format!(
+            "{file}: -o would overwrite the input; choose another path"
+        )));
     }
     let is_edn = matches!(args.format, Form::Edn);
     if is_edn && args.audit {
-        return Err(Failure::BadInput("EDN has requests, and the audit makes none".to_string()));
+        return Err(Failure::BadInput(
+            "--format edn exports only workload requests; remove --audit".to_string(),
+        ));
     }
     if is_edn && (args.past.is_some() || args.path.is_some() || !args.kind.is_empty()) {
-        let why = "EDN has requests; --kind, --past and --path choose among events";
+        let why = "--format edn exports requests, not events; remove --kind, --causes and --path";
         return Err(Failure::BadInput(why.to_string()));
     }
     if let Some(other) = &args.diff {
@@ -177,7 +184,8 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         && *history_digest != report::run_json::hex(record.history_digest)
     {
         complain(&format!(
-            "{file}: the scenario or a model has changed since; this is not the history it tells of"
+            "{file}: this trace differs from the saved run because the scenario or a model has \
+             changed"
         ));
     }
     let (from, to) = window(args, &record, &trace);
@@ -187,13 +195,13 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let part = trace.only(&wanted).map_err(Failure::BadInput)?;
     if part.steps.is_empty() && part.messages.is_empty() || is_edn && part.requests.is_empty() {
         let to = args.to.unwrap_or(to);
-        let why = format!("nothing in this run is what was asked for, from {from} to {to} s");
+        let why = format!("no events match between {from} s and {to} s; relax the filters");
         return Err(Failure::BadInput(why));
     }
     let content = match args.format {
         Form::Text => report::trace_text::trace(&record, &part),
         Form::Svg => report::plots::space_time::draw(&record, &part, (from, to))
-            .ok_or_else(|| Failure::BadInput("--to must lie after --from".to_string()))?,
+            .ok_or_else(|| Failure::BadInput("--to must be later than --from".to_string()))?,
         Form::Perfetto => format!("{}\n", report::perfetto::trace(&record, &part, (from, to))),
         Form::Shiviz => report::shiviz::log(&trace, &part),
         Form::Edn => report::edn::history(&record, &part),

@@ -25,52 +25,45 @@ use crate::runner::objectives::Asked;
 use crate::scenario::{Scenario, Vocabulary};
 use crate::systems::Registry;
 
-/// Compare what was measured on a real cluster with what is simulated
+/// Compare measurements from a real cluster with the simulation
 ///
-/// A file of measurements has a line for each run of one drill:
+/// A measurement file has one JSON object per line, one for each run of a failover drill:
 ///
-///   {"outage_s": 2.34, "moments": {"elector/won": 0.13}, "outcomes": {"recovered": true}}
+/// {"outage_s": 2.34, "moments": {"elector/won": 0.13}, "outcomes": {"recovered": true}}
 ///
-/// `outage_s` is the longest time without an acknowledged request, `moments` are seconds from the
-/// fault to the first such log line (`hadr list notes` has their names; NAME#2 is the second such
-/// line), `outcomes` are `recovered`, `moved`, `lost` and `exited/ROLE`; every field may be left
-/// out. `clients_s` is the outage of each client by itself: {"zk-write": [0.7, 1.9]}; each
-/// thread of a workload with a `pace` is one. Instead of seconds may stand "never". `resolution_s`
-/// says that shorter silences were not recorded, `watched_s` that "never" in its line means no more
-/// than "longer than this" (outcomes are those at the scenario's horizon all the same).
-///
-/// Spans are held against the simulated distribution by the Kolmogorov-Smirnov test (5 % over the
-/// whole table, Holm's rule), outcomes by Fisher's exact test (1 %). An outcome that was measured
-/// and that no simulated run has is inconclusive at best: more --runs decide it.
+/// Durations are compared with the Kolmogorov-Smirnov test (5% significance over the whole table,
+/// with Holm's correction), and outcomes with Fisher's exact test (1%). A measured outcome that
+/// occurs in no simulated run is at best inconclusive; increase --runs to decide it.
 #[derive(Args)]
-#[command(after_long_help = EXIT_STATUS)]
+#[command(after_long_help = format!("{FIELDS}\n\n{EXIT_STATUS}"))]
 pub(super) struct ValidateArgs {
-    /// Files of measurements, JSON lines
+    /// Measurement files in JSON Lines format
     #[arg(required = true)]
     measurements: Vec<String>,
 
-    /// The scenario that stands for the drill; for several files a folder with one of each name
+    /// Scenario that models the drill; for several measurement files, a directory with NAME.toml
+    /// for each NAME.jsonl
     #[arg(long, value_name = "FILE")]
     scenario: String,
 
     #[command(flatten)]
     set: SetArgs,
 
-    /// Simulated runs of each scenario
+    /// Simulated runs per scenario
     #[arg(long, value_name = "N", default_value_t = 300, help_heading = "Reproduction",
           value_parser = clap::value_parser!(u64).range(1..=RUNS_MAX))]
     runs: u64,
 
-    /// Seed of the first run; the k-th has this plus k
+    /// Seed of the first run; later runs use consecutive seeds
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
           value_parser = clap::value_parser!(u64).range(..1 << 63))]
     seed: u64,
 
-    /// Threads; all cores if nothing is said
+    /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
 
-    /// Write validation.json, validation.md and the plots of both distributions there
+    /// Directory for validation.json, validation.md and the distribution plots
     #[arg(
         long,
         value_name = "DIR",
@@ -83,13 +76,25 @@ pub(super) struct ValidateArgs {
     output: OutputArgs,
 }
 
+const FIELDS: &str = r#"Measurement fields (each optional; measured times are seconds or "never"):
+  outage_s      Longest time without an acknowledged request
+  clients_s     Outage per client, such as {"zk-write": [0.7, 1.9]}. Each thread
+                of a workload with a `pace` counts as a client.
+  moments       Time from the fault to an event from `hadr list events`.
+                NAME is the first occurrence and NAME#2 the second.
+  outcomes      true or false for `recovered`, `moved` (the active node
+                changed), `lost` (data loss) and `exited/ROLE`
+  resolution_s  Outages shorter than this were not recorded
+  watched_s     Observation time: "never" on this line means "longer than this".
+                Outcomes are still evaluated at the scenario's run.horizon."#;
+
 const EXIT_STATUS: &str = "\
 Exit status:
-  0    the simulation agrees with what was measured
-  1    it disagrees
-  2    bad usage or bad input
-  3    inconclusive: nothing disagrees, but too few runs could be compared, or no fault struck
-  101  our own bug";
+  0    the simulation agrees with the measurements
+  1    the simulation disagrees with the measurements
+  2    invalid arguments or input
+  3    inconclusive: no disagreement, but too few runs to compare or no fault was injected
+  101  internal error (a bug in hadr)";
 
 impl ValidateArgs {
     fn reproduce(&self) -> String {
@@ -112,7 +117,7 @@ impl ValidateArgs {
             return Ok(path.join(name).with_extension("toml").to_string_lossy().into_owned());
         }
         if 1 < self.measurements.len() {
-            let message = "--scenario: several files of measurements need a folder of scenarios";
+            let message = "--scenario must be a directory when several measurement files are given";
             return Err(Failure::BadInput(message.to_string()));
         }
         Ok(self.scenario.clone())

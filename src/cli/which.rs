@@ -18,26 +18,27 @@ use crate::systems::Registry;
 /// A run's identity.
 #[derive(Args, Clone, Default)]
 pub(super) struct WhichRun {
-    /// Scenario file
+    /// Scenario file, or a builtin/ path from `hadr list scenarios`
     pub(super) scenario: String,
 
-    /// Put the design under this disaster, as `hadr compare` does
+    /// Apply the faults in this disaster file to the design, as `hadr compare` does
     #[arg(long, value_name = "DISASTER", help_heading = "Scenario")]
     pub(super) under: Option<String>,
 
     #[command(flatten)]
     pub(super) set: SetArgs,
 
-    /// Plant a historic bug (see `hadr list plants`)
-    #[arg(long = "plant", value_name = "NAME", help_heading = "Scenario")]
+    /// Reintroduce a known bug from `hadr list bugs` (repeatable)
+    #[arg(long = "inject-bug", alias = "plant", value_name = "NAME", help_heading = "Scenario")]
     pub(super) plants: Vec<String>,
 
-    /// Root of every draw [default: that of a finding, else 0]
+    /// Random seed [default: the stored seed if the file is a fuzzing finding, otherwise 0]
     #[arg(long, value_name = "N", help_heading = "Reproduction")]
     pub(super) seed: Option<u64>,
 
-    /// Where the run was forked, and which branch it took: EVENTS:BRANCH, joined by '/'
-    #[arg(long, value_name = "L", help_heading = "Reproduction")]
+    /// Reproduce a forked run: one EVENTS:BRANCH pair per fork (the event count at the fork and the
+    /// branch number), separated by '/'
+    #[arg(long, value_name = "FORKS", help_heading = "Reproduction")]
     pub(super) lineage: Option<Lineage>,
 
     /// Objectives about statistics are left to whoever has all the runs.
@@ -66,7 +67,8 @@ impl WhichRun {
         let halves =
             (read_half(&self.scenario, &self.set, words)?, read_half(under, &self.set, words)?);
         let (Document::Scenario(design), Document::Disaster(disaster)) = halves else {
-            let why = "--under puts an architecture under a disaster, a file with faults alone";
+            let why = "expected DESIGN --under DISASTER, where the design has a [topology] and \
+                       the disaster has only faults";
             return Err(Failure::BadInput(why.to_string()));
         };
         let scenario = design.under(&disaster, words);
@@ -88,7 +90,7 @@ impl WhichRun {
             words.extend(["--set".to_string(), set.clone()]);
         }
         for plant in &self.plants {
-            words.extend(["--plant".to_string(), plant.clone()]);
+            words.extend(["--inject-bug".to_string(), plant.clone()]);
         }
         quoted(&words)
     }
@@ -142,7 +144,7 @@ pub(super) fn check_plants(plants: &[String], registry: &Registry) -> Outcome {
     match plants.iter().find(|plant| !known.contains(&plant.as_str())) {
         Some(plant) => {
             let known = known.join(", ");
-            let message = format!("--plant {plant}: no such plant; there are: {known}");
+            let message = format!("--inject-bug {plant}: unknown bug; expected one of: {known}");
             Err(Failure::BadInput(message))
         }
         None => Ok(()),

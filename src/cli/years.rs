@@ -29,41 +29,43 @@ use crate::scenario::hazards::{HAZARDS, Hazard};
 use crate::scenario::{Scenario, Vocabulary, written};
 use crate::systems::Registry;
 
-/// Estimate the availability of a design whose hosts, racks and sites fail at any time
+/// Estimate the annual availability of a design under random host, rack and site failures
 ///
-/// Only episodes are simulated: from one failure until everything is repaired, with whatever fails
-/// meanwhile. Those in which two or three failures concern the same role are too rare to wait for;
-/// they are drawn by splitting, and count as much as they are likely.
+/// Simulates only failure episodes. An episode lasts from one failure until everything is repaired,
+/// and includes any further failures in that time. Episodes in which two or three failures affect
+/// the same role are rare, so they are oversampled and weighted by their probability (importance
+/// splitting).
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS_OF_DISASTERS)]
 pub(super) struct YearsArgs {
-    /// An architecture
+    /// Design file: a scenario with a workload and no faults
     design: String,
 
-    /// What fails how often, and for how long: edit what `hadr list hazards` prints
+    /// File of failure rates and repair times; `hadr list hazards` prints the defaults
     #[arg(long, value_name = "FILE", help_heading = "Scenario")]
     hazards: Option<String>,
 
     #[command(flatten)]
     set: SetArgs,
 
-    /// Replications; each runs episodes of every hazard and depth
+    /// Number of seeds; each samples episodes for every failure type and number of overlapping
+    /// failures
     #[arg(long, value_name = "N", default_value_t = 60, help_heading = "Reproduction",
           value_parser = value_parser!(u64).range(2..))]
     runs: u64,
 
-    /// Seed of the first replication; the k-th has this plus k
+    /// First seed; the others follow consecutively
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
     seed: u64,
 
     #[command(flatten)]
     pub(super) parts: PartArgs,
 
-    /// Threads; all cores if nothing is said
+    /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
 
-    /// Write summary.json and the worst episodes, as disasters, there
+    /// Directory for summary.json and for disaster files that reproduce the worst episodes
     #[arg(long, value_name = "DIR", default_value = "reports/out/years", help_heading = "Output")]
     pub(super) out: PathBuf,
 
@@ -141,7 +143,7 @@ impl YearsArgs {
             Format::Text => {
                 let page =
                     report::years::text(&design.name, &estimate, &repeat, self.output.paint());
-                self.output.print(&format!("{page}repeat it: {}", self.reproduce()));
+                self.output.print(&format!("{page}reproduce: {}", self.reproduce()));
                 self.output
                     .print(&format!("written: {}/summary.json, episodes", self.out.display()));
             }
@@ -156,14 +158,15 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
     let bad = |why: &str| Failure::BadInput(format!("{}: {why}", args.design));
     let design = read_scenario(&args.design, &args.set, &words)?;
     if !design.is_architecture() {
-        return Err(bad("expected a design without faults of its own; try --set 'fault=[]'"));
+        return Err(bad("expected a design without faults; remove them with --set 'fault=[]'"));
     }
     if design.loads.is_empty() {
-        return Err(bad("expected a [[workload]]: availability is what clients see"));
+        return Err(bad("expected a [[workload]]; availability is measured from client requests"));
     }
     if design.run.horizon < design.run.jitter + design.run.stability {
         return Err(bad(
-            "expected a horizon beyond jitter and stability: episodes would go unseen",
+            "run.horizon is too short to observe an episode; set it to at least run.jitter + \
+             run.stability",
         ));
     }
     // The time between episodes counts as served.
@@ -174,12 +177,16 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
         (args.seed, args.reproduce()),
     )?;
     if !design.objectives.is_empty() && !args.output.style.quiet {
-        complain("years are not judged; `hadr compare` judges the scenario's objectives");
+        complain("note: `years` ignores objectives; use `hadr compare` to check them");
     }
     let hazards = read_assumed(args.hazards.as_deref(), HAZARDS, Hazard::read)?;
     let all = Exposure::of(&design, &hazards).map_err(|why| bad(&why))?;
     for hazard in hazards.iter().filter(|hazard| hazard.places(&design).is_empty()) {
-        complain(&format!("{} is left out: clients stand in each of its places", hazard.name));
+        complain(&format!(
+            "note: hazard {} is skipped: it matches no failure domain that has servers but no \
+             clients",
+            hazard.name
+        ));
     }
     let campaign = Campaign {
         command: args.reproduce(),
@@ -194,16 +201,12 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
     for (nth, strata) in (0..).zip(&done) {
         let seed = args.seed.wrapping_add(nth);
         if strata.iter().flat_map(|of| &of.sample).any(|run| run.seed != seed) {
-            let why = "a part was changed since it was written; run it again";
+            let why = "a shard was modified after it was written; rerun it";
             return Err(bad(&format!("expected episodes of seed {seed}, found others: {why}")));
         }
     }
     if (done.len() as u64) < args.runs {
-        complain(&format!(
-            "interrupted: {} of {} replications are finished",
-            done.len(),
-            args.runs
-        ));
+        complain(&format!("interrupted: {} of {} seeds completed", done.len(), args.runs));
     }
     if 2 <= done.len() {
         args.tell((&design, &all), &done, &words)?;

@@ -8,11 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use super::decimal::rounded;
+use super::labels::display_label;
 use super::paint::{Ink, Paint};
 use super::run_text::plural;
 use crate::campaign::control::Coincidence;
 use crate::campaign::fuzz::Searched;
 use crate::runner::behaviour::Hit;
+use crate::scenario::aliases::standard_name;
 
 /// In which phase of a recovery a fault struck, as a column says it.
 pub(super) fn phase(hit: &Hit) -> &'static str {
@@ -34,19 +36,21 @@ pub fn table(searched: &Searched) -> String {
     phases.extend(named.into_iter().filter(|phase| !["first", "before any"].contains(phase)));
     let kinds: BTreeSet<&str> =
         cells.keys().map(|(kind, _)| *kind).chain(searched.missed.keys().copied()).collect();
-    let mut out = format!("{:<12}", "");
-    for phase in &phases {
-        let _ = write!(out, "  {phase:>7}");
+    let width = kinds.iter().map(|kind| standard_name("faults", kind).len()).fold(12, usize::max);
+    let headings = Vec::from_iter(phases.iter().map(|phase| display_label(phase)));
+    let mut out = format!("{:<width$}", "fault");
+    for heading in &headings {
+        let _ = write!(out, "  {heading:>7}");
     }
-    out.push_str("    never\n");
+    out.push_str("  not injected\n");
     for kind in kinds {
-        let _ = write!(out, "{kind:<12}");
-        for phase in &phases {
+        let _ = write!(out, "{:<width$}", standard_name("faults", kind));
+        for (phase, heading) in phases.iter().zip(&headings) {
             let count = cells.get(&(kind, phase)).copied().unwrap_or_default();
-            let _ = write!(out, "  {count:>width$}", width = phase.len().max(7));
+            let _ = write!(out, "  {count:>width$}", width = heading.len().max(7));
         }
         let never = searched.missed.get(kind).copied().unwrap_or_default();
-        let _ = writeln!(out, "  {never:>7}");
+        let _ = writeln!(out, "  {never:>12}");
     }
     out
 }
@@ -57,25 +61,27 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
     let simulated = rounded(searched.simulated);
     let _ = writeln!(
         out,
-        "{}, {simulated} s simulated, {} events, {} features of behaviour",
+        "{}, {simulated} s simulated, {} events, {} coverage features",
         plural(searched.runs, "run"),
         searched.events,
         searched.features
     );
     let short = [
-        (searched.given_up, "went in circles and were given up"),
-        (searched.unchecked, "had a checker that gave up"),
-        (searched.unaudited, "did not have every write read back"),
-        (searched.undecided, "came to the horizon while something was awaited"),
-        (searched.excused, "break a property without the planted bugs too, and do not count"),
+        (searched.given_up, "aborted at the event limit"),
+        (searched.unchecked, "reached a checker's limit"),
+        (searched.unaudited, "could not read back every write"),
+        (searched.undecided, "reached run.horizon with a liveness check pending"),
+        (searched.excused, "also failed without the injected bugs (not counted)"),
     ];
     for (runs, what) in short.into_iter().filter(|(runs, _)| 0 < *runs) {
         let _ = writeln!(out, "{runs} of them {what}");
     }
     out.push('\n');
-    out.push_str("each run's first fault, and later ones by the phase that had ended last:\n");
+    out.push_str(
+        "Faults injected (the first of each run, then by the last completed recovery phase):\n",
+    );
     out.push_str(&table(searched));
-    out.push_str("\nruns that came to what should happen sometimes:\n");
+    out.push_str("\nRuns that reached each coverage goal:\n");
     for (goal, runs) in searched.goals() {
         let runs = if runs == 0 { "none".to_string() } else { runs.to_string() };
         let _ = writeln!(out, "{:<16}{runs:>7}", goal.trim_start_matches("sometimes/"));
@@ -85,11 +91,11 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
         let property = paint.with(Ink::Strong, found.violation.property);
         let runs = searched.violating.get(found.violation.property).copied().unwrap_or_default();
         let runs = plural(runs, "run");
-        let _ = writeln!(out, "{property}, first by run {}, in {runs}:", found.run);
-        let _ = writeln!(out, "  as it was drawn: {}", found.violation.claim);
+        let _ = writeln!(out, "{property}: violated in {runs}, first in run {}", found.run);
+        let _ = writeln!(out, "  before minimization: {}", found.violation.claim);
     }
     if searched.found.is_empty() {
-        out.push_str("nothing found\n");
+        out.push_str("no violations found\n");
     }
     out
 }
@@ -97,7 +103,8 @@ pub fn searched(searched: &Searched, paint: Paint) -> String {
 /// Why a finding is not laid to the bugs that are planted.
 pub fn coincidence(Coincidence { honest, planted }: &Coincidence) -> String {
     format!(
-        "It need not be the plant's doing: of {} other seeds {} show it without, and {} with it.",
+        "The injected bug may not be the cause: of {} other seeds, {} fail without it and {} \
+         with it.",
         honest.of, honest.seen, planted.seen
     )
 }

@@ -2,7 +2,7 @@
 //!
 //! Here: medians over roots.
 //! Never here: searching.
-//! Modelled on: mutation scores; docs/PROPERTIES.md.
+//! Modelled on: mutation scores; docs/reference/injected-bugs.md.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -53,9 +53,10 @@ fn median(mut values: Vec<u64>) -> u64 {
 
 /// One row a plant.
 pub fn table(rows: &[Row<'_>], hunts: &BTreeMap<&str, Vec<Hunt>>) -> String {
-    let mut out = "| plant | | caught by | found | median runs | median events | faults |\n\
-                   |---|---|---|---|---|---|---|\n"
-        .to_string();
+    let mut out = String::from(
+        "| injected bug | difficulty | detected by | found | median runs | median events \
+         | fewest faults |\n|---|---|---|---|---|---|---|\n",
+    );
     for Row { name, meaning, difficulty } in rows {
         let Some(hunts) = hunts.get(name) else { continue };
         let found: Vec<&Hunt> = hunts.iter().filter(|hunt| hunt.property.is_some()).collect();

@@ -59,7 +59,7 @@ pub fn read(text: String) -> Result<Shard, String> {
     let (Some("hadr.shard/2"), Some(nth), Some(of)) =
         (head["schema"].as_str(), number("/part/0"), number("/part/1"))
     else {
-        return Err("line 1: expected what --shard of this version writes".to_string());
+        return Err("line 1: expected a hadr.shard/2 header, as written by --shard".to_string());
     };
     Ok(Shard { asked: head["asked"].clone(), part: Part { nth, of }, text })
 }

@@ -22,7 +22,10 @@ pub fn table(summary: &Summary, knobs: &[&str], paint: Paint) -> String {
     let mut page = String::new();
     let corner = knobs.join(" · ");
     for table in tables(summary) {
-        let title = format!("{} under {}", table.service, table.disaster);
+        let title = match &*table.disaster {
+            "as it is" => table.service.clone(), // no separate disaster file
+            disaster => format!("{} under {disaster}", table.service),
+        };
         page.push_str(&format!("\n{}\n", paint.with(Ink::Strong, &title)));
         let names = table.rows.iter().map(|row| width(&row.architecture));
         let names = names.max().unwrap_or(0).max(width(&corner));
@@ -63,8 +66,8 @@ fn failovers(summary: &Summary, corner: usize, paint: Paint) -> String {
         return String::new();
     }
     let names = summary.cells.iter().map(|cell| width(&cell.architecture)).fold(corner, usize::max);
-    let mut page = format!("\n{}\n", paint.with(Ink::Strong, "failovers in a run"));
-    let heading = format!("  {:names$}  fewest  median    most", "");
+    let mut page = format!("\n{}\n", paint.with(Ink::Strong, "Failovers per run"));
+    let heading = format!("  {:names$}     min  median     max", "");
     page.push_str(&format!("{}\n", paint.with(Ink::Faint, &heading)));
     for cell in &summary.cells {
         if let Some([fewest, median, most]) = cell.failovers {
@@ -81,7 +84,7 @@ fn remarks(summary: &Summary, paint: Paint) -> String {
     for cell in &summary.cells {
         let runs = plural(cell.unharmed, "run");
         let unharmed = (0 < cell.unharmed).then(|| format!("in {runs} {}", Record::UNHARMED));
-        let open = cell.undecided.iter().map(|gap| format!("objective open: {gap}"));
+        let open = cell.undecided.iter().map(|gap| format!("objective inconclusive: {gap}"));
         let missed = cell.missed.iter().map(|one| format!("objective missed: {}", one.claim));
         let doubts = unharmed.into_iter().chain(open).map(|text| (Ink::Doubt, text));
         for (ink, text) in doubts.chain(missed.map(|text| (Ink::Bad, text))) {
@@ -103,7 +106,7 @@ pub fn broken<'a>(
         *counts.entry(property).or_default() += 1;
     }
     let each = counts.iter().map(|(name, runs)| format!("{name} in {}", plural(*runs, "run")));
-    let text = format!("broken: {}", Vec::from_iter(each).join(", "));
+    let text = format!("violated: {}", Vec::from_iter(each).join(", "));
     (!counts.is_empty()).then(|| format!("  {point}: {}", paint.with(Ink::Bad, &text)))
 }
 
@@ -111,21 +114,22 @@ pub fn broken<'a>(
 /// range makes.
 pub fn ranking(ranking: &Ranking, paint: Paint) -> String {
     let measure = format!("{} of {}", ranking.measure, ranking.service);
-    let doubt = format!("{} runs ended before it was known: knobs may do more", ranking.open);
+    let doubt =
+        format!("{} runs ended before this could be measured; effects may be larger", ranking.open);
     let doubt = (0 < ranking.open).then(|| format!("  {}\n", paint.with(Ink::Doubt, &doubt)));
     let doubt = doubt.unwrap_or_default();
     if ranking.knobs.iter().all(|(_, effect)| effect.way().is_none()) {
-        return format!("\n{measure}: no knob moved it in these runs\n{doubt}");
+        return format!("\n{measure}: no parameter had an effect in these runs\n{doubt}");
     }
-    let title = format!("{measure}: seconds by which two thirds of a knob's range move it");
+    let title = format!("{measure}: mean change (s) over two thirds of each parameter's range");
     let mut page = format!("\n{}\n", paint.with(Ink::Strong, &title));
     for (axis, effect @ Effect { mean, .. }) in &ranking.knobs {
         let way = match effect.way() {
             None => "",
-            Some(Way::Longer) => "more is longer",
-            Some(Way::Shorter) => "more is shorter",
-            Some(Way::Either) => "depends on where it and others stand",
-            Some(Way::Unknown) => "too few runs for a direction",
+            Some(Way::Longer) => "increases with the value",
+            Some(Way::Shorter) => "decreases with the value",
+            Some(Way::Either) => "non-monotonic or interacting",
+            Some(Way::Unknown) => "too few runs for a trend",
         };
         let (low, high) = (axis.values.first(), axis.values.last());
         let range = format!("{}..{}", low.map_or("", |s| s), high.map_or("", |s| s));

@@ -83,7 +83,7 @@ pub fn sarif(all: &[Told]) -> Value {
         json!({
             "ruleId": property,
             "level": "error",
-            "message": { "text": format!("{}\nrepeat it: {}", told.claim, told.reproduce) },
+            "message": { "text": format!("{}\nreproduce: {}", told.claim, told.reproduce) },
             "locations": [{ "physicalLocation": {
                 "artifactLocation": { "uri": uri(&told.file) },
                 "region": { "startLine": told.line.max(1) },
@@ -101,7 +101,7 @@ pub fn annotations(all: &[Told]) -> String {
     for told in broken.iter().take(ANNOTATIONS) {
         let property = told.property.as_deref().unwrap_or_default();
         let (file, line) = (value(&told.file), told.line.max(1));
-        let said = text(&format!("{}\nrepeat it: {}", told.claim, told.reproduce));
+        let said = text(&format!("{}\nreproduce: {}", told.claim, told.reproduce));
         let _ = writeln!(out, "::error file={file},line={line},title={}::{said}", value(property));
     }
     if ANNOTATIONS < broken.len() {
@@ -113,10 +113,10 @@ pub fn annotations(all: &[Told]) -> String {
 
 /// A table in Markdown for the job's page.
 pub fn summary(all: &[Told]) -> String {
-    let mut out = String::from("| | property | what happened | repeat it |\n|---|---|---|---|\n");
+    let mut out = String::from("| name | property | result | reproduce |\n|---|---|---|---|\n");
     for told in all {
         let cell = |text: &str| text.replace('|', "\\|").replace('\n', " ");
-        let (property, claim) = (told.property.as_deref().unwrap_or("holds"), cell(&told.claim));
+        let (property, claim) = (told.property.as_deref().unwrap_or("passed"), cell(&told.claim));
         let (name, again) = (cell(&told.name), cell(&told.reproduce));
         let _ = writeln!(out, "| {name} | {property} | {claim} | `{again}` |");
     }
@@ -153,7 +153,7 @@ mod tests {
         assert!(
             lines.starts_with("::error file=scenarios/my ha.toml,line=12,title=log/matching::")
         );
-        assert!(lines.contains("wrote,%0A100%25%0Arepeat it: hadr"));
+        assert!(lines.contains("wrote,%0A100%25%0Areproduce: hadr"));
         assert_eq!(lines.lines().count(), 1);
     }
 

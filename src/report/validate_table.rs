@@ -50,15 +50,16 @@ pub fn text(table: &[Experiment], paint: Paint, reproduce: &str) -> String {
     }
     let overall = verdict(table);
     page.push_str(&format!("verdict  {}\n", paint.with(ink(overall), overall_word(overall))));
-    page.push_str(&format!("repeat it: {reproduce}\n"));
+    page.push_str(&format!("reproduce: {reproduce}\n"));
     page
 }
 
 /// A line an experiment: its outage, and what its rows say.
 fn overview(table: &[Experiment]) -> String {
-    let mut page = "| experiment | runs | outage, measured | outage, simulated | p | all rows |\n\
-                    |---|---|---|---|---|---|\n"
-        .to_string();
+    let mut page = String::from(
+        "| experiment | runs | measured outage (s) | simulated outage (s) | p | all comparisons |\n\
+         |---|---|---|---|---|---|\n",
+    );
     for experiment in table {
         let outage = experiment.spans.iter().find(|row| row.name == OUTAGE).map(span_cells);
         let [_, measured, simulated, p, _] = outage.unwrap_or_default();
@@ -91,7 +92,9 @@ pub fn markdown(table: &[Experiment], plots: &str) -> String {
         }
         if !experiment.spans.is_empty() {
             let file = validation_stem(name);
-            page.push_str(&format!("\n![Both distributions, {name}]({plots}/{file}.svg)\n"));
+            page.push_str(&format!(
+                "\n![Measured and simulated distributions, {name}]({plots}/{file}.svg)\n"
+            ));
         }
         page.push('\n');
     }
@@ -117,7 +120,7 @@ fn span_cells(row: &SpanRow) -> Cells {
     let [least, low, median, high, most] = row.spans.simulated_at().map(seen);
     let simulated = format!("{median}, {low} to {high} ({least} to {most})");
     let p = probability(row.spans.distance.p);
-    let cut = row.watched.map(|span| format!(", watched for {} s", span.as_millis() / 1_000));
+    let cut = row.watched.map(|span| format!(", observed for {} s", span.as_millis() / 1_000));
     [
         row.name.clone() + &cut.unwrap_or_default(),
         measured,
@@ -148,7 +151,7 @@ fn probability(p: f64) -> String {
 pub(super) const fn word(verdict: Match) -> &'static str {
     match verdict {
         Match::Agrees => "agrees",
-        Match::Near => "near enough",
+        Match::Near => "within tolerance",
         Match::Disagrees => "disagrees",
         Match::Open => "too few runs",
     }
@@ -156,9 +159,9 @@ pub(super) const fn word(verdict: Match) -> &'static str {
 
 const fn overall_word(verdict: Match) -> &'static str {
     match verdict {
-        Match::Agrees | Match::Near => "the simulation agrees with what was measured",
-        Match::Disagrees => "the simulation disagrees with what was measured",
-        Match::Open => "inconclusive: nothing disagrees, but too few runs could be compared",
+        Match::Agrees | Match::Near => "the simulation agrees with the measurements",
+        Match::Disagrees => "the simulation disagrees with the measurements",
+        Match::Open => "inconclusive: no disagreement, but too few runs to compare",
     }
 }
 

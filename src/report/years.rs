@@ -22,13 +22,13 @@ pub type Repeat<'a> = &'a dyn Fn(&Lived) -> String;
 fn how_often(a_year: Mean) -> String {
     let Mean { value, give_or_take } = a_year;
     if value <= 0.0 {
-        return "not seen".to_string();
+        return "not observed".to_string();
     }
     let brief = |number: f64| format!("{number:.1e}").parse().unwrap_or(number);
     let doubt = 100.0 * give_or_take / value;
     let doubt = if doubt < 5.0 { String::new() } else { format!(" ± {doubt:.0} %") };
     match 0.9 < value {
-        true => format!("{} a year{doubt}", brief(value)),
+        true => format!("{} per year{doubt}", brief(value)),
         false => format!("once in {} years{doubt}", brief(1.0 / value)),
     }
 }
@@ -36,7 +36,7 @@ fn how_often(a_year: Mean) -> String {
 fn away(service: &Service<'_>) -> String {
     let more = if 0 < service.never_back { "> " } else { "" };
     match service.worst {
-        None => "not noticed".to_string(),
+        None => "no outage".to_string(),
         Some(_) => format!("{more}{} ± {}", told(service.away), told(service.give_or_take)),
     }
 }
@@ -58,8 +58,9 @@ pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Pa
         let losses = how_often(one.losses) + if 0 < one.unaudited { " *" } else { "" };
         vec![one.name.to_string(), served, interval, away(one), losses, how_often(one.splits)]
     });
-    let title = format!("a mean year of {design}, from {} episodes", whole.runs);
-    let head = ["service", "served", "95 % interval", "away", "writes are lost", "split brain"];
+    let title =
+        format!("Annual availability of {design}, estimated from {} failure episodes", whole.runs);
+    let head = ["service", "availability", "95% interval", "downtime", "data loss", "split brain"];
     let mut page = section(&title, &head, rows.collect());
 
     let rows = strata.iter().map(|(exposure, depth, Tally { episodes, runs, services, .. })| {
@@ -68,25 +69,28 @@ pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Pa
         let what = [name, places, depth, how_often(*episodes), runs.to_string()];
         what.into_iter().chain(services.iter().map(away)).collect()
     });
-    let mut head = vec!["begins with", "places", "depth", "how often", "runs"];
+    let mut head = vec!["first failure", "targets", "depth", "frequency", "runs"];
     head.extend(whole.services.iter().map(|one| one.name));
-    let title = "what each kind of episode adds; depth: failures that concern one role at one time";
+    let title =
+        "Annual downtime by episode type (depth: overlapping failures that affect one role)";
     page.push_str(&section(title, &head, rows.collect()));
 
     for Service { name, never_back, unaudited, worst, .. } in &whole.services {
         if 0 < *never_back {
             let runs = plural(*never_back, "run");
-            page.push_str(&format!("{name} was not back at the end of {runs}\n"));
+            page.push_str(&format!("{name} had not recovered by the end of {runs}\n"));
         }
         if 0 < *unaudited {
             let runs = plural(*unaudited, "run");
-            page.push_str(&format!("* {name} may lose more: in {runs} not all was read back\n"));
+            page.push_str(&format!(
+                "* {name} may lose more data: {runs} could not read back every write\n"
+            ));
         }
-        page.extend(worst.map(|worst| format!("{name} at its worst: {}\n", repeat(worst))));
+        page.extend(worst.map(|worst| format!("worst episode for {name}: {}\n", repeat(worst))));
     }
     for Broken { property, episodes, simplest } in &whole.broken {
         let (often, command) = (how_often(*episodes), repeat(simplest));
-        page.push_str(&format!("{property} breaks, {often}: {command}\n"));
+        page.push_str(&format!("{property} violated {often}: {command}\n"));
     }
     page
 }

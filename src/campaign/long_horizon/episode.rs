@@ -37,8 +37,8 @@ impl Exposure {
         let all: Vec<Exposure> =
             hazards.iter().map(of).filter(|one| !one.places.is_empty()).collect();
         if all.is_empty() {
-            let why = "no hazard finds a place without clients; give them hosts of their own, and \
-                       a hazard of domains a [[topology.domain]]";
+            let why = "no hazard matches a failure domain without clients; put clients on \
+                       separate hosts, and define a [[topology.domain]] for domain hazards";
             return Err(why.into());
         }
         let down_ppm = |one: &Exposure| {
@@ -47,9 +47,11 @@ impl Exposure {
             u128::from(lasts.as_nanos()) * 1_000_000 / u128::from(one.every().as_nanos())
         };
         if 1_000_000 < all.iter().map(down_ppm).sum::<u128>() {
-            return Err("more than one place is down on average, so that there are no episodes; \
-                        expected a longer `every`, a shorter `repair` or fewer hosts"
-                .into());
+            return Err(
+                "on average more than one failure domain is down, so episodes would rarely end; \
+                 increase `every`, reduce `repair` or use fewer hosts"
+                    .into(),
+            );
         }
         Ok(all)
     }

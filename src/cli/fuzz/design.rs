@@ -110,25 +110,28 @@ impl Design {
         // There a run in which something stays away is given up before that is overdue.
         let is_busy = 0 < searched.given_up && calm().is_some_and(|run| !run.lasts(HORIZON_MIN));
         let doubts = [
-            (scenario.loads.is_empty(), "the design has no workload: nobody could miss it"),
-            (searched.hits.is_empty(), "no fault struck"),
-            (!searched.reached.contains_key(HEALED), "in no run did all faults heal"),
+            (scenario.loads.is_empty(), "the design has no workload to detect an outage"),
+            (searched.hits.is_empty(), "no fault was injected"),
+            (!searched.reached.contains_key(HEALED), "every run ended with a fault still active"),
             (
                 calm().is_some_and(Session::goes_unasked),
-                "nobody asks for a service of the workload: raise its rate",
+                "a service received no requests; raise its workload rate",
             ),
-            (is_busy, "the design is too busy to be watched for 25m: lower the workload's rate"),
-            (searched.runs < 2 * searched.given_up, "most runs went in circles"),
-            (searched.runs < 2 * searched.unaudited, "in most runs not every write was read back"),
-            (searched.runs < 2 * searched.excused, "most runs fail without the planted bugs too"),
-            (searched.runs < 100 * searched.unchecked, "a checker gave up in over 1 % of the runs"),
+            (is_busy, "the event limit is reached within 25 min; lower the workload rate"),
+            (searched.runs < 2 * searched.given_up, "most runs were aborted at the event limit"),
+            (searched.runs < 2 * searched.unaudited, "most runs could not read back every write"),
+            (searched.runs < 2 * searched.excused, "most runs also fail without the injected bugs"),
+            (
+                searched.runs < 100 * searched.unchecked,
+                "a checker reached its limit in over 1% of runs",
+            ),
             (
                 scenario.run.horizon < HORIZON_MIN,
-                "what stays away shows only with a horizon of 25m",
+                "detecting a failure to recover needs a run.horizon of at least 25m",
             ),
             (
                 searched.runs < 10 * searched.undecided,
-                "over a tenth of the runs ended while something was awaited: lengthen run.horizon",
+                "over 10% of runs ended with a liveness check pending; increase run.horizon",
             ),
         ];
         Ok(doubts.into_iter().find_map(|(is_so, why)| is_so.then_some(why)))
@@ -261,8 +264,8 @@ impl Design {
             let is_stopped = pool.stop.load(Ordering::Relaxed);
             if !is_stopped && told.is_some_and(|leg| leg.has_news(&searched)) {
                 return Err(Failure::BadInput(format!(
-                    "leg {nth} has a finding in its shard that it does not have here; expected the \
-                     same build of hadr, and processes that are deterministic"
+                    "a finding in batch {nth} of the shards did not reproduce; use the same \
+                     build of hadr and check that custom processes are deterministic"
                 )));
             }
             if is_stopped || how.first && !searched.found.is_empty() {

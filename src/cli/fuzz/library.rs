@@ -120,7 +120,7 @@ impl Fuzz {
     /// If a run panics; its plan is written as a finding is.
     pub fn check(&self) -> Result<(), Finding> {
         let scenario = (self.file.as_str(), SetArgs { sets: self.sets.clone() });
-        let reproduce = format!("a test of {}, root {}", self.file, self.root);
+        let reproduce = format!("a test of {}, base seed {}", self.file, self.root);
         let told = (reproduce, self.folder.as_path());
         let design = Design::open(scenario, &self.plants, self.registry.clone(), told)
             .map_err(Finding::of)?;
@@ -144,7 +144,9 @@ impl Fuzz {
         let stored = design.store(found, &pool).map_err(|failure| {
             design.rescue(&searched.breaking, None);
             let why = Finding::of(failure);
-            Finding::BadInput(format!("{why}\nfound, and no small plan kept: {property}: {claim}"))
+            Finding::BadInput(format!(
+                "{why}\ncould not save a minimized schedule for {property}: {claim}"
+            ))
         })?;
         Err(Finding::Broken { property, claim: stored.claim, file: stored.path })
     }
@@ -155,7 +157,7 @@ impl Finding {
         match failure {
             Failure::BadInput(why) => Finding::BadInput(why),
             Failure::Bug(reproduce) => panic!("a run panicked: {reproduce}"),
-            Failure::Status(status) => panic!("a search has no status, and ended with {status}"),
+            Failure::Status(status) => panic!("fuzzing ended with unexpected exit status {status}"),
         }
     }
 }
@@ -164,7 +166,7 @@ impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Finding::Broken { property, claim, file } => {
-                write!(f, "{property}: {claim}\nsee it: hadr run {}", file.display())
+                write!(f, "{property}: {claim}\nreproduce: hadr run {}", file.display())
             }
             Finding::Inconclusive(why) | Finding::BadInput(why) => f.write_str(why),
         }

@@ -13,7 +13,7 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
-use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 
 use self::design::{Design, LEG_RUNS, Manner};
@@ -35,100 +35,119 @@ use crate::faults::Kind;
 use crate::faults::draw::Rare;
 use crate::report;
 use crate::report::told::Told;
+use crate::scenario::aliases::standard_name;
 use crate::scenario::model::Finding;
 use crate::scenario::{Scenario, written};
 use crate::systems::Registry;
 
-/// Search for faults that break a property of a design, and keep the smallest plan that does
+/// Search for fault schedules that violate a safety or liveness property
 ///
-/// Faults are drawn, runs that went where no run had been are gone on from, and what breaks a
-/// property is made as small as it can be. Each finding becomes a scenario file that `hadr replay`
-/// judges again: keep it beside your tests, as many folders deep as it was written. Runs are
-/// watched for 25 minutes at least, so that what never comes back is seen. The plan of a run that
-/// panics is written likewise, as it is; and under given-up/ those of runs that were ended for too
-/// many events, the first 256 of each leg: `hadr replay` follows them to their ends.
+/// Generates random fault schedules, extends those that reach new coverage, and minimizes any
+/// schedule that violates a property (see `hadr list properties`). To detect services that never
+/// recover, run.horizon is raised to at least 25 simulated minutes unless you override it with
+/// --set.
+///
+/// Each finding is saved as a scenario file that `hadr replay` runs as a regression test. It
+/// includes your scenario by a relative path, so update its `include` line if you move it. Findings
+/// for builtin/ scenarios replay from any directory.
+///
+/// The schedule of a run that panics is saved without minimizing. Runs aborted at the event limit
+/// are saved in given-up/ (the first 256 per batch); `hadr replay` runs them to completion.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]
 pub(super) struct FuzzArgs {
-    /// Scenario file
+    /// Scenario file, or a builtin/ path from `hadr list scenarios`
     scenario: String,
 
     #[command(flatten)]
     set: SetArgs,
 
-    /// Plant a historic bug (see `hadr list plants`)
-    #[arg(long = "plant", value_name = "NAME", help_heading = "Scenario")]
+    /// Reintroduce a known bug from `hadr list bugs` (repeatable)
+    #[arg(long = "inject-bug", alias = "plant", value_name = "NAME", help_heading = "Scenario")]
     plants: Vec<String>,
 
-    /// Root of every draw
+    /// Base seed from which all random choices are derived
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
     seed: u64,
 
-    /// Runs to make; they are made sixteen at a time
+    /// Number of runs, executed in groups of 16
     #[arg(long, value_name = "N", default_value_t = 2_000, help_heading = "Search",
           conflicts_with = "sweep", value_parser = clap::value_parser!(u64).range(1..))]
     runs: u64,
 
-    /// Begin anew after so many runs, a multiple of 16; such legs are what --shard deals out
-    #[arg(long, value_name = "N", default_value_t = LEG_RUNS, help_heading = "Search",
-          value_parser = whole_branches)]
+    /// Runs per independent batch (a multiple of 16); --shard distributes whole batches
+    #[arg(long = "batch-size", alias = "leg", value_name = "N", default_value_t = LEG_RUNS,
+          help_heading = "Search", value_parser = whole_branches)]
     leg: u64,
 
     #[command(flatten)]
     pub(super) parts: PartArgs,
 
-    /// Stop after this time instead; a finding is made small after it: 60s, 5m
-    #[arg(long, value_name = "SPAN", value_parser = super::common::span, help_heading = "Search")]
+    /// Stop after this wall-clock time (such as 60s or 5m) instead of after --runs; minimizing a
+    /// finding takes additional time
+    #[arg(long, value_name = "DURATION", value_parser = super::common::span,
+          help_heading = "Search")]
     time: Option<SimDuration>,
 
-    /// Draw every plan anew, from a few kinds of fault each; go on from nothing
+    /// Use swarm testing instead of coverage guidance: generate each schedule independently from a
+    /// random subset of the fault kinds
     #[arg(long, help_heading = "Search")]
     swarm: bool,
 
-    /// Draw these kinds as well, which few systems promise to bear. Disks are spoilt at one member
-    /// of each quorum only; a typo puts one key of one daemon at an end of its range
+    /// Also inject these fault kinds, which few systems guarantee to tolerate
+    ///
+    /// Disk faults affect only one member of each quorum. `misconfigure` sets one configuration key
+    /// of one daemon to the minimum or maximum of its range.
     #[arg(long, value_name = "KINDS", value_delimiter = ',', conflicts_with = "sweep",
           value_parser = rare_kinds(), help_heading = "Search")]
     also: Vec<Rare>,
 
-    /// Leave out what the releases of the design are known to do wrong (docs/FINDINGS.md), and look
-    /// for what is behind that
-    #[arg(long, help_heading = "Search")]
+    /// Disable the known bugs of the modelled software versions, so that they do not hide other
+    /// violations (see docs/upstream-bugs/README.md)
+    #[arg(long = "skip-known-bugs", alias = "past-known", help_heading = "Search")]
     past_known: bool,
 
-    /// Try faults one by one instead, at rest and at each step that the protocols take
+    /// Enumerate faults instead of sampling them: inject each in the steady state and at every
+    /// protocol step
     #[arg(long, value_enum, value_name = "DEPTH", help_heading = "Search")]
     sweep: Option<Sweep>,
 
-    /// Go on after a finding, until every run is made. One plan for each property is made small;
-    /// without a plant the first 32 violating runs of each leg, and the first of each property,
-    /// are kept too, under unshrunk/
+    /// Continue after a finding until all runs are complete
+    ///
+    /// One schedule per violated property is minimized. Unless a bug is injected, the first 32
+    /// violating runs of each batch and the first for each property are also saved in unshrunk/.
     #[arg(long, help_heading = "Search")]
     keep_going: bool,
 
-    /// Plant each historic bug in turn whose name begins so, and tell how soon it is found:
-    /// `--score HDFS,HADOOP`. What was searched before, with these models, is not searched again.
-    /// Each finding is stored; one that other seeds show without the plant too counts as a miss
-    #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = "Search",
+    /// Benchmark the fuzzer: inject each known bug whose name starts with one of these prefixes,
+    /// and report how many runs it takes to find
+    ///
+    /// For example, `--score HDFS,HADOOP`. Findings are saved in --out, and results there are
+    /// reused until a model changes. A finding counts as a miss if other seeds also reproduce it
+    /// without the injected bug.
+    #[arg(long, value_name = "PREFIXES", value_delimiter = ',', help_heading = "Search",
           conflicts_with_all = ["plants", "junit", "sarif", "format"])]
     score: Vec<String>,
 
-    /// Of `--score`, only the bugs that are taken to be so hard to find: `F0,F1`
+    /// Limit --score to bugs of these difficulty grades, such as `F0,F1`
+    ///
+    /// F0 needs no fault, F1 one fault, F2 two faults or precise timing, and F3 at least three
+    /// faults or two consecutive recoveries.
     #[arg(long, value_name = "GRADES", value_delimiter = ',', requires = "score",
           value_parser = ["F0", "F1", "F2", "F3"], help_heading = "Search")]
     difficulty: Vec<String>,
 
-    /// Under how many roots each plant of `--score` is searched for
-    #[arg(long, value_name = "N", default_value_t = 10, help_heading = "Search",
-          value_parser = clap::value_parser!(u64).range(1..))]
+    /// Number of base seeds to try for each bug in --score
+    #[arg(long = "base-seeds", alias = "roots", value_name = "N", default_value_t = 10,
+          help_heading = "Search", value_parser = clap::value_parser!(u64).range(1..))]
     roots: u64,
 
-    /// Threads; all cores if nothing is said
+    /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Search")]
     jobs: Option<NonZeroUsize>,
 
-    /// Where findings are written
+    /// Directory for findings
     #[arg(long, value_name = "DIR", default_value = FINDINGS, help_heading = "Output")]
     pub(super) out: PathBuf,
 
@@ -142,30 +161,39 @@ pub(super) struct FuzzArgs {
 const FINDINGS: &str = "reports/out/findings";
 
 /// What is said of a finding that is no news.
-const KNOWN: &str = "  It seems to come with the release, not with your settings: without the \
-                     faults that are known of it\n  (docs/FINDINGS.md) this plan breaks nothing \
-                     of the kind. --past-known looks for what is behind them.";
+const KNOWN: &str = "  This is probably a known upstream bug, not a configuration problem: the \
+                     violation disappears\n  when known bugs are disabled \
+                     (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for \
+                     other violations.";
 
 /// How deep a sweep goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Sweep {
-    /// One at a time: on each daemon, rack, site and kind of message; losses for good; commands
+    /// One fault per run, on each daemon, rack, site and message type, including permanent losses
+    /// and operator commands
     Single,
-    /// Also two of those that kill, stop or cut off a daemon, or stall or fill its disk: the first
-    /// at rest, the second at each step that follows
+    /// Also pairs of faults that kill, stop or partition a daemon, or stall or fill its disk: the
+    /// first in the steady state, the second at each following protocol step
     Pairs,
-    /// The first at each step as well: some ten times as many
+    /// Like `pairs`, but also inject the first fault at each step (about ten times as many runs)
     AllPairs,
 }
 
+/// Returns the name of a fault kind in `--also`. [`Rare::name`] is accepted as an alias.
+fn rare_kind_name(kind: Rare) -> &'static str {
+    standard_name("faults", kind.name())
+}
+
 fn rare_kinds() -> impl TypedValueParser<Value = Rare> {
-    let named = |name: String| Rare::ALL.into_iter().find(|rare| rare.name() == name);
-    let names = PossibleValuesParser::new(Rare::ALL.map(Rare::name));
-    names.map(move |name| named(name).expect("no other name is possible"))
+    let value = |kind: Rare| PossibleValue::new(rare_kind_name(kind)).alias(kind.name());
+    PossibleValuesParser::new(Rare::ALL.map(value)).map(move |name| {
+        let kind = Rare::ALL.into_iter().find(|kind| value(*kind).matches(&name, false));
+        kind.expect("clap accepts only the listed names")
+    })
 }
 
 impl FuzzArgs {
-    fn reproduce(&self) -> String {
+    pub(super) fn reproduce(&self) -> String {
         let mut words = vec![program().to_string(), "fuzz".to_string(), self.scenario.clone()];
         let mut add = |flag: &str, value: &str| {
             words.push(flag.to_string());
@@ -181,11 +209,11 @@ impl FuzzArgs {
             Some(Sweep::Pairs) => add("--sweep", "pairs"),
             Some(Sweep::AllPairs) => add("--sweep", "all-pairs"),
         }
-        self.also.iter().for_each(|rare| add("--also", rare.name()));
+        self.also.iter().for_each(|rare| add("--also", rare_kind_name(*rare)));
         self.set.sets.iter().for_each(|set| add("--set", set));
-        self.plants.iter().for_each(|plant| add("--plant", plant));
+        self.plants.iter().for_each(|plant| add("--inject-bug", plant));
         if self.leg != LEG_RUNS {
-            add("--leg", &self.leg.to_string());
+            add("--batch-size", &self.leg.to_string());
         }
         if self.keep_going {
             add("--keep-going", "");
@@ -194,7 +222,7 @@ impl FuzzArgs {
             add("--swarm", "");
         }
         if self.past_known {
-            add("--past-known", "");
+            add("--skip-known-bugs", "");
         }
         quoted(&words)
     }
@@ -246,10 +274,13 @@ impl FuzzArgs {
             let (property, claim) = (found.violation.property, &found.violation.claim);
             if !self.output.style.quiet {
                 // Of a large design that takes minutes.
-                complain(&format!("run {} breaks {property}; making its plan small", found.run));
+                complain(&format!(
+                    "run {} violates {property}; minimizing its fault schedule",
+                    found.run
+                ));
             }
             let stored = design.store(found, &Pool::of(self.jobs)).inspect_err(|_| {
-                complain(&format!("found, and no small plan kept: {property}: {claim}"));
+                complain(&format!("could not save a minimized schedule for {property}: {claim}"));
                 design.rescue(&of.breaking, self.jobs);
             })?;
             if let Some(draft) = draft.filter(|draft| *draft != stored.path) {
@@ -267,7 +298,7 @@ impl FuzzArgs {
             [circling, design.store_breaking(breaking, &Pool::of(self.jobs))?]
         } else {
             // A merge runs few legs again, and a folder with their plans would pass for all.
-            let elsewhere = |folder| format!("more plans lie in {folder}/ beside each shard");
+            let elsewhere = |folder| format!("more schedules are in {folder}/ next to each shard");
             [(0 < searched.given_up, GIVEN_UP), (!breaking.is_empty(), UNSHRUNK)]
                 .map(|(any, folder)| (any && design.plants.is_empty()).then(|| elsewhere(folder)))
         };
@@ -304,11 +335,11 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let scenario = (args.scenario.as_str(), args.set.clone());
     let mut design = Design::open(scenario, &args.plants, registry, (args.reproduce(), &args.out))?;
     if !design.read(&[])?.objectives.is_empty() && !args.output.style.quiet {
-        complain("a search judges properties; `hadr compare` judges the scenario's objectives");
+        complain("note: `fuzz` checks only properties; use `hadr compare` to check objectives");
     }
     let is_unguided = args.swarm || args.sweep.is_some();
     if is_unguided && !design.read(&[])?.is_architecture() && !args.output.style.quiet {
-        complain("--swarm and --sweep leave the scenario's own faults out; `hadr run` runs those");
+        complain("note: --swarm and --sweep ignore the scenario's faults; `hadr run` injects them");
     }
     if args.past_known {
         design.leave_out_known()?;
@@ -335,7 +366,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let was_to_stop = args.sweep.is_none() && (deadline.is_over() || has_all_runs);
     let is_cut_short = stop.load(Ordering::Relaxed) && !was_to_stop;
     let doubt = match searched.found.is_empty() {
-        true => is_cut_short.then_some("it was stopped").or(design.doubt(&searched)?),
+        true => is_cut_short.then_some("the search was interrupted").or(design.doubt(&searched)?),
         false => None,
     };
     match args.output.format {
@@ -348,8 +379,9 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             args.output.print(&report::fuzz_text::searched(&searched, paint));
             for Stored { path, shrunk, is_known, coincidence, .. } in &stored {
                 let (path, faults) = (path.display(), shrunk.case.plan.len());
-                let trials = shrunk.trials;
-                args.output.print(&format!("{path}: {faults} faults, after {trials} trials"));
+                let (trials, noun) = (shrunk.trials, if faults == 1 { "fault" } else { "faults" });
+                args.output
+                    .print(&format!("{path}: minimized to {faults} {noun} in {trials} attempts"));
                 if *is_known {
                     args.output.print(KNOWN);
                 }
@@ -382,7 +414,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     }
     args.ci.or_tell(kept, &args.scenario, args.reproduce())?;
     let but = doubt.map_or(String::new(), |why| format!(", but {why}"));
-    let claim = format!("nothing found in {} runs{but}", searched.runs);
+    let claim = format!("no violations found in {} runs{but}", searched.runs);
     let (name, file) = (design.reproduce.clone(), args.scenario.clone());
     let property = doubt.map(|_| Told::INCONCLUSIVE.to_string());
     if doubt.is_some() {
@@ -429,7 +461,7 @@ pub(super) fn at_other_moments(
     let Some(Found { seed, plan, violation, .. }) = &found else {
         return Ok(Moved::Held { held, unseen });
     };
-    let faults = format!("fault={}", written::list(&design.whole(plan)?, &design.words));
+    let faults = format!("fault={}", written::standard_list(&design.whole(plan)?, &design.words));
     let mut words =
         [program(), "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
     for set in design.set.sets.into_iter().chain([faults]) {

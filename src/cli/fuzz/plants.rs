@@ -31,7 +31,7 @@ pub(super) fn score(
     let registry = design.registry.clone();
     let plants: Vec<_> = registry.plants().filter(|plant| wanted(plant.name)).collect();
     if plants.is_empty() {
-        let why = format!("--score {}: no such plant; see hadr list plants", words.join(","));
+        let why = format!("--score {}: no bug name matches; see `hadr list bugs`", words.join(","));
         return Err(Failure::BadInput(why));
     }
     let file = design.folder.join("plants.json");
@@ -50,10 +50,12 @@ pub(super) fn score(
                 let hunt = hunt(design, Manner { root, ..how }, pool)?;
                 if pool.stop.load(Ordering::Relaxed) {
                     let name = plant.name;
-                    complain(&format!("stopped at {name}, root {root}; the same command goes on"));
+                    complain(&format!(
+                        "interrupted at {name}, base seed {root}; rerun the command to resume"
+                    ));
                     return Err(Failure::Status(3)); // it says nothing of the plant
                 }
-                complain(&format!("{} under root {root}: {hunt}", plant.name));
+                complain(&format!("{}, base seed {root}: {hunt}", plant.name));
                 known.insert(key.clone(), hunt);
                 let all: Value = known.clone().into_iter().collect();
                 write_file(&file, crate::report::pretty(&all))?;

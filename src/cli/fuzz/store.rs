@@ -11,7 +11,7 @@ use super::super::ci::RUNS_TO_ITS_END;
 use super::super::common::{complain, replay_of, write_file};
 use super::super::files::Disk;
 use super::super::which::WhichRun;
-use super::super::{Failure, Outcome, compare};
+use super::super::{Failure, Outcome, builtin, compare};
 use super::design::Design;
 use crate::campaign::control::{Coincidence, coincidence};
 use crate::campaign::finding::Workbench;
@@ -34,8 +34,8 @@ pub(super) const GIVEN_UP: &str = "given-up";
 /// Likewise for violating runs as they were drawn.
 pub(super) const UNSHRUNK: &str = "unshrunk";
 
-const SMALLER: &str = "\nIt has fewer daemons than its design: to judge a mend by their number or \
-                       place, remove `topology` here.";
+const SMALLER: &str = "\nMinimization removed some daemons. To test a fix that changes their \
+                       number or placement,\nremove `topology` from this file.";
 
 /// Other rules move every event: one run in which a plan breaks nothing may be luck.
 const SEEDS_MENDED: u64 = 8;
@@ -109,7 +109,7 @@ impl Design {
         let is_smaller = case.sets.iter().any(|set| set.starts_with("topology."));
         let smaller = if is_smaller { SMALLER } else { "" };
         let about = format!(
-            "{property}: {claim}\nFound by {run} of: {}\nJudge it again: {}{smaller}",
+            "{property}: {claim}\nFound by {run} of: {}\nreproduce: {}{smaller}",
             self.reproduce,
             replay_of(&path),
         );
@@ -152,11 +152,11 @@ impl Design {
     /// Writes the plans of runs that were given up, as they are, and says where.
     pub(super) fn store_circling(&self, all: &[Circling]) -> Result<Option<String>, Failure> {
         let Some(design) = self.beside(GIVEN_UP) else { return Ok(None) };
-        let told = ["a search gave it up for too many events", "a run"];
+        let told = ["the fuzzer aborted this run at the event limit", "a run"];
         for Circling { seed, plan } in all {
             design.write(&as_drawn(plan), &self.finding(RUNS_TO_ITS_END, *seed), told)?;
         }
-        Ok(design.has_kept("runs that were given up", all.len()))
+        Ok(design.has_kept("runs aborted at the event limit", all.len()))
     }
 
     /// Likewise those of violating runs, each tried from its file.
@@ -172,7 +172,7 @@ impl Design {
         };
         let written = pool.run(all.len(), one).map_err(|panicked| self.failure(&panicked))?;
         written.into_iter().collect::<Outcome>()?;
-        Ok(design.has_kept("violating runs as they were drawn", all.len()))
+        Ok(design.has_kept("violating runs before minimization", all.len()))
     }
 
     /// Keeps them when a search has failed: that failure is told, and no other.
@@ -190,7 +190,7 @@ impl Design {
 
     fn has_kept(&self, what: &str, kept: usize) -> Option<String> {
         let replay = replay_of(&self.folder);
-        (0 < kept).then(|| format!("{what}, {kept} kept, are judged by: {replay}"))
+        (0 < kept).then(|| format!("{what}: {kept} saved; reproduce: {replay}"))
     }
 
     fn failure(&self, panicked: &Panicked) -> Failure {
@@ -232,7 +232,10 @@ impl Design {
         }
         match again(found, &record) {
             Some(_) => finding.digests = [record.digest, record.history_digest].map(hex),
-            None => complain(&format!("{}: the stored run does not show it", path.display())),
+            None => complain(&format!(
+                "{}: the saved scenario does not reproduce the violation",
+                path.display()
+            )),
         }
         // A smaller run has other times, and perhaps other services.
         let claim = again(found, &record).unwrap_or(&found.violation).claim.clone();
@@ -284,7 +287,8 @@ fn again<'a>(found: &Found, record: &'a Record) -> Option<&'a Violation> {
 
 /// A path as an include of a file in `folder`.
 fn seen_from(folder: &Path, file: &Path) -> String {
-    if !file.exists() {
+    // A built-in file takes precedence over a file at the same path on disk.
+    if builtin::read(&file.to_string_lossy()).is_some() {
         return file.to_string_lossy().into_owned(); // it comes with the program
     }
     // Whoever follows `..` out of a link ends up beside its target.

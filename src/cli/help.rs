@@ -1,0 +1,188 @@
+//! The examples that end each help page.
+//!
+//! The examples of one page must work, in order, in an empty directory. Their lines fit 80 columns
+//! so that clap does not wrap a command on a standard terminal.
+
+use clap::{Command, CommandFactory};
+
+use super::Cli;
+
+/// Returns the command-line definition with examples on every help page.
+pub(super) fn command() -> Command {
+    with_examples(Cli::command()).mut_subcommands(with_examples)
+}
+
+fn with_examples(command: Command) -> Command {
+    let Some((_, examples)) = EXAMPLES.iter().find(|(name, _)| *name == command.get_name()) else {
+        return command;
+    };
+    let examples = format!("Examples:{examples}");
+    let long_help = match command.get_after_long_help() {
+        Some(text) => format!("{text}\n\n{examples}"),
+        None => examples.clone(),
+    };
+    command.after_help(examples).after_long_help(long_help)
+}
+
+/// Examples by command name.
+const EXAMPLES: &[(&str, &str)] = &[
+    (
+        "hadr",
+        r"
+  # Start here: compare six HA and DR designs (about a minute)
+  hadr compare overview
+
+  # Simulate one NameNode failover and show its timeline
+  hadr run builtin/cases/nn-process-kill.toml",
+    ),
+    (
+        "run",
+        r"
+  # Kill the active NameNode and measure the failover
+  hadr run builtin/cases/nn-process-kill.toml
+
+  # Apply a disaster to a design and write an interactive timeline
+  hadr run builtin/architectures/stock-qjm.toml \
+    --under builtin/disasters/host-power-loss.toml --seed 7 --html run.html",
+    ),
+    (
+        "compare",
+        r"
+  # Compare single-site HA with five DR designs (about a minute)
+  hadr compare overview
+
+  # Compare default and tuned HDFS timeouts when a host loses power
+  hadr compare builtin/architectures/stock-qjm.toml \
+    builtin/architectures/tuned-qjm.toml \
+    builtin/disasters/host-power-loss.toml --runs 20",
+    ),
+    (
+        "sweep",
+        r"
+  # Measure how the NameNode health check interval affects RTO
+  hadr sweep builtin/architectures/stock-qjm.toml \
+    builtin/disasters/process-kill.toml \
+    --over config.hdfs.ha.health-monitor.check-interval.ms=1000,5000,20000
+
+  # Rank a design's settings by their effect on RTO and RPO
+  hadr sweep builtin/architectures/tuned-qjm.toml \
+    builtin/disasters/host-power-loss.toml --screen",
+    ),
+    (
+        "years",
+        r"
+  # Estimate the annual downtime of HDFS without HA
+  hadr years builtin/architectures/secondary-namenode.toml --runs 10
+
+  # Export the failure rates to a file that you can edit, and use that file
+  hadr list hazards > rates.toml
+  hadr years builtin/architectures/secondary-namenode.toml \
+    --hazards rates.toml --runs 10",
+    ),
+    (
+        "merge",
+        r"
+  # Run a comparison as two shards, then merge them
+  hadr compare builtin/cases/nn-process-kill.toml --shard 1/2 --out shards
+  hadr compare builtin/cases/nn-process-kill.toml --shard 2/2 --out shards
+  hadr merge shards/shard-1-of-2.jsonl shards/shard-2-of-2.jsonl
+
+  # Merge the same shards and print the result as JSON
+  hadr merge shards/shard-1-of-2.jsonl shards/shard-2-of-2.jsonl --format json",
+    ),
+    (
+        "fuzz",
+        r"
+  # Fuzz an HDFS HA cluster for one minute
+  hadr fuzz builtin/fuzz/hdfs-ha.toml --time 60s
+
+  # Reintroduce a fixed ZooKeeper bug and find a fault schedule that triggers it
+  hadr fuzz builtin/fuzz/zookeeper.toml --inject-bug ZOOKEEPER-1154",
+    ),
+    (
+        "validate",
+        r#"
+  # Compare the outages of five failover drills with the simulation
+  printf '{"outage_s": %s}\n' 2.3 1.9 3.1 2.6 4.2 > drill.jsonl
+  hadr validate drill.jsonl --scenario builtin/fidelity/nn-kill.toml
+
+  # Use more simulated runs and print the result as JSON
+  hadr validate drill.jsonl --scenario builtin/fidelity/nn-kill.toml \
+    --runs 1000 --format json"#,
+    ),
+    (
+        "replay",
+        r"
+  # Check a scenario against its [expect] table
+  hadr replay builtin/cases/nn-process-kill.toml
+
+  # Save a run, then verify that it reproduces exactly
+  hadr run builtin/cases/nn-process-kill.toml --out saved
+  hadr replay saved/run.json",
+    ),
+    (
+        "check",
+        r"
+  # Check a design and confirm its findings by simulation
+  hadr check builtin/architectures/tutorial-sshfence.toml --prove
+
+  # Check Hadoop configuration files directly
+  hadr check --hdfs-site builtin/architectures/example/hdfs-site.xml \
+    --core-site builtin/architectures/example/core-site.xml",
+    ),
+    (
+        "trace",
+        r"
+  # List the failover controllers' events during a NameNode failover
+  hadr trace builtin/cases/nn-process-kill.toml --process zkfc
+
+  # Export the failover for https://ui.perfetto.dev
+  hadr trace builtin/cases/nn-process-kill.toml --format perfetto -o trace.json",
+    ),
+    (
+        "import",
+        r"
+  # Convert HDFS configuration files into a scenario file
+  hadr import --hdfs-site builtin/architectures/example/hdfs-site.xml \
+    --core-site builtin/architectures/example/core-site.xml -o cluster.toml
+
+  # Print a scenario for a ZooKeeper ensemble
+  hadr import --zoo-cfg builtin/architectures/example/zoo.cfg",
+    ),
+    (
+        "list",
+        r"
+  # List the built-in scenarios
+  hadr list scenarios
+
+  # List the bugs that --inject-bug accepts, as JSON
+  hadr list bugs --format json",
+    ),
+    (
+        "schema",
+        r"
+  # Print the schema
+  hadr schema
+
+  # Save it for validation and completion in an editor
+  hadr schema > scenario.schema.json",
+    ),
+    (
+        "completions",
+        r"
+  # Write a Bash script; load it with `source hadr.bash`
+  hadr completions bash > hadr.bash
+
+  # Write a Zsh script; move it to a directory in $fpath
+  hadr completions zsh > _hadr",
+    ),
+    (
+        "man",
+        r"
+  # Print the roff source
+  hadr man
+
+  # Save the page; read it with `man ./hadr.1`
+  hadr man > hadr.1",
+    ),
+];
