@@ -12,7 +12,7 @@ use crate::engine::time::SimTime;
 use crate::history::Fact;
 
 /// Fields and no list of objects: a call that goes to another checker each time is badly foreseen
-/// (docs/PERFORMANCE.md).
+/// (docs/performance.md).
 macro_rules! checkers {
     ($($name:ident: $checker:ty,)*) => {
         #[derive(Clone, Debug, Default)]

@@ -7,6 +7,7 @@
 mod checkers;
 pub mod copies;
 mod formats;
+mod invariants;
 #[cfg(test)]
 mod legal;
 pub mod log;
@@ -244,7 +245,7 @@ impl Oracle {
     /// A model says that one of its invariants does not hold; `name` is `model/<name>`.
     pub fn broken(&mut self, name: &'static str, entry: (SimTime, EventId, ProcessId)) {
         let (at, event, by) = entry;
-        let claim = format!("this model invariant failed in {}", self.findings.names.process(by));
+        let claim = invariants::violation_message(name, self.findings.names.process(by));
         self.findings.violated(at, name, Evidence { claim, events: vec![event] });
     }
 

@@ -116,7 +116,11 @@ const LED_TOLD: usize = 20;
 fn led_to(page: &mut String, record: &Record, shown: Shown) {
     let lines = &record.led_to;
     let skipped = if shown.details { 0 } else { lines.len().saturating_sub(LED_TOLD) };
-    let repeats_timeline = || lines[skipped..].iter().all(|line| record.timeline.contains(line));
+    // The causes come from a second, traced run, whose event numbers differ.
+    let in_timeline = |cause: &TimelineLine| {
+        record.timeline.iter().any(|line| line.at == cause.at && line.what == cause.what)
+    };
+    let repeats_timeline = || lines[skipped..].iter().all(in_timeline);
     if lines.is_empty() || !shown.details && repeats_timeline() {
         return;
     }
@@ -417,6 +421,7 @@ mod tests {
     fn causes_that_only_repeat_the_timeline_need_details() {
         let mut record = sample::record();
         record.led_to = record.timeline.clone();
+        record.led_to[0].event.0 += 1;
         for details in [false, true] {
             let page = run(&record, Shown { paint: Paint::PLAIN, details });
             assert_eq!(page.contains("events leading to"), details);
