@@ -1,232 +1,288 @@
-//! Builtin: the scenarios that come with the program.
+//! The built-in scenarios, and the families that `hadr compare` accepts by name.
 //!
-//! Here: their text, by the path that names them.
-//! Never here: what is in them.
-//! Modelled on: -
+//! Each file `scenarios/PATH` is embedded in the binary as `builtin/PATH`.
 
-/// A file of the repository's `scenarios/`, under the path that names it on the command line.
-macro_rules! file {
-    ($path:literal) => {
-        (concat!("builtin/", $path), include_str!(concat!("../../scenarios/", $path)))
-    };
+use std::collections::BTreeSet;
+
+use include_dir::{Dir, include_dir};
+
+static SCENARIOS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/scenarios");
+const PREFIX: &str = "builtin/";
+
+/// The family that gives a first result in about a minute.
+pub(super) const OVERVIEW_FAMILY: &str = "overview";
+/// The family that `hadr compare` runs without arguments.
+const DEFAULT_FAMILY: &str = "whole";
+
+/// Paths below `scenarios/`, in report order.
+type Files = &'static [&'static str];
+
+const OVERVIEW: Files = &[
+    "architectures/sites/single-site-ha.toml",
+    "architectures/sites/cold-standby.toml",
+    "architectures/sites/warm-standby.toml",
+    "architectures/sites/active-active.toml",
+    "architectures/sites/metro-active-active-remote-warm.toml",
+    "architectures/sites/three-city-five-centre.toml",
+    "disasters/sites/namenode-host.toml",
+    "disasters/sites/rack-loss.toml",
+    "disasters/sites/site-loss.toml",
+    "disasters/sites/city-loss.toml",
+    "disasters/sites/main-isolated.toml",
+    "disasters/sites/files-deleted.toml",
+];
+
+const HDFS: Files = &[
+    "architectures/tutorial-sshfence.toml",
+    "architectures/stock-qjm.toml",
+    "architectures/tuned-qjm.toml",
+    "architectures/nfs-sshfence.toml",
+    "architectures/nfs-no-fencing.toml",
+    "architectures/secondary-namenode.toml",
+    "disasters/process-kill.toml",
+    "disasters/host-power-loss.toml",
+    "disasters/freeze-20s.toml",
+    "disasters/partition-of-the-active.toml",
+    "disasters/partition-of-the-control-plane.toml",
+    "disasters/journal-majority-loss.toml",
+];
+
+const SITES: Files = &[
+    "architectures/sites/secondary-namenode.toml",
+    "architectures/sites/single-site-ha.toml",
+    "architectures/sites/cold-standby.toml",
+    "architectures/sites/warm-standby.toml",
+    "architectures/sites/active-active.toml",
+    "architectures/sites/metro-active-active-remote-warm.toml",
+    "architectures/sites/three-city-five-centre.toml",
+];
+
+const WHOLE: Files = &[
+    "architectures/whole/secondary-namenode.toml",
+    "architectures/whole/single-site-ha.toml",
+    "architectures/whole/cold-standby.toml",
+    "architectures/whole/warm-standby.toml",
+    "architectures/whole/active-active.toml",
+    "architectures/whole/metro-active-active-remote-warm.toml",
+    "architectures/whole/three-city-five-centre.toml",
+];
+
+const DISASTERS: Files = &[
+    "disasters/sites/namenode-host.toml",
+    "disasters/sites/both-namenodes.toml",
+    "disasters/sites/failover-at-peak.toml",
+    "disasters/sites/database-host.toml",
+    "disasters/sites/two-disks.toml",
+    "disasters/database/corruption-found-after-an-hour.toml",
+    "disasters/sites/files-deleted.toml",
+    "disasters/sites/rack-loss.toml",
+    "disasters/sites/site-outage.toml",
+    "disasters/sites/site-returns.toml",
+    "disasters/sites/site-loss.toml",
+    "disasters/sites/site-loss-ragged.toml",
+    "disasters/sites/site-loss-after-witness.toml",
+    "disasters/sites/city-loss.toml",
+    "disasters/sites/main-isolated.toml",
+    "disasters/sites/metro-cut.toml",
+    "disasters/sites/watchers-cut.toml",
+    "disasters/sites/wan-cut.toml",
+    "disasters/sites/wan-cut-one-way.toml",
+    "disasters/sites/wan-flaps.toml",
+];
+
+const DAEMONS: Files = &[
+    "disasters/daemons/zookeeper-kill.toml",
+    "disasters/daemons/zookeeper-host.toml",
+    "disasters/daemons/journalnode-kill.toml",
+    "disasters/daemons/journalnode-host.toml",
+    "disasters/daemons/namenode-kill.toml",
+    "disasters/daemons/zkfc-kill.toml",
+    "disasters/daemons/datanode-kill.toml",
+    "disasters/daemons/datanode-host.toml",
+    "disasters/daemons/database-kill.toml",
+    "disasters/daemons/metastore-kill.toml",
+    "disasters/daemons/metastore-host.toml",
+    "disasters/daemons/statestored-kill.toml",
+    "disasters/daemons/statestored-host.toml",
+    "disasters/daemons/catalogd-kill.toml",
+    "disasters/daemons/catalogd-host.toml",
+    "disasters/daemons/impalad-kill.toml",
+    "disasters/daemons/impalad-host.toml",
+    "disasters/daemons/kudu-master-kill.toml",
+    "disasters/daemons/kudu-master-host.toml",
+    "disasters/daemons/tablet-server-kill.toml",
+    "disasters/daemons/tablet-server-host.toml",
+];
+
+const MISTAKES: Files = &[
+    "architectures/deleted-files/nothing.toml",
+    "architectures/deleted-files/trash.toml",
+    "architectures/deleted-files/snapshots.toml",
+    "architectures/deleted-files/other-site.toml",
+    "architectures/deleted-files/snapshots-and-other-site.toml",
+    "disasters/sites/files-deleted.toml",
+    "disasters/sites/files-removed.toml",
+];
+
+const INGEST: Files = &[
+    "architectures/sites/active-active.toml",
+    "architectures/sites/active-active-dual-ingest.toml",
+    "disasters/sites/site-outage.toml",
+    "disasters/sites/site-loss.toml",
+    "disasters/sites/site-returns.toml",
+    "disasters/sites/main-isolated.toml",
+    "disasters/sites/watchers-cut.toml",
+];
+
+const SWITCHING: Files = &[
+    "architectures/switching/names.toml",
+    "architectures/switching/names-kept-too-long.toml",
+    "architectures/switching/addresses.toml",
+    "architectures/switching/gslb.toml",
+    "disasters/sites/site-outage.toml",
+    "disasters/sites/site-loss.toml",
+    "disasters/sites/main-isolated.toml",
+];
+
+const DATABASE: Files = &[
+    "architectures/database/mysql-async.toml",
+    "architectures/database/mysql-group-replication.toml",
+    "architectures/database/mysql-semisync.toml",
+    "architectures/database/postgres-sync.toml",
+    "disasters/database/corruption-found-after-an-hour.toml",
+    "disasters/database/database-loss.toml",
+    "disasters/database/freeze-20s.toml",
+    "disasters/database/host-power-loss.toml",
+    "disasters/database/partition.toml",
+    "disasters/database/power-loss-while-replicas-lag.toml",
+    "disasters/database/process-kill.toml",
+    "disasters/database/process-stop.toml",
+    "disasters/database/slow-disk.toml",
+];
+
+const METASTORE: Files = &[
+    "architectures/hms/hms-uri-list.toml",
+    "architectures/hms/hms-active-standby-dns.toml",
+    "architectures/hms/hms-active-standby-vip.toml",
+    "architectures/hms/hms-load-balanced.toml",
+    "architectures/hms/hms-lvs.toml",
+    "architectures/hms/hms-local.toml",
+    "architectures/hms/hms-on-kudu.toml",
+    "disasters/hms/database-kill.toml",
+    "disasters/hms/metastore-cut-from-database.toml",
+    "disasters/hms/metastore-freeze.toml",
+    "disasters/hms/metastore-host-power-loss.toml",
+    "disasters/hms/metastore-host-silent.toml",
+    "disasters/hms/metastore-kill.toml",
+    "disasters/hms/metastore-stop.toml",
+];
+
+const MEMBERSHIP: Files = &[
+    "architectures/membership/statestore-single.toml",
+    "architectures/membership/statestore-gossip.toml",
+    "architectures/membership/statestore-ha.toml",
+    "architectures/membership/statestore-phi.toml",
+    "architectures/membership/statestore-shared-storage.toml",
+    "disasters/membership/freeze-20s.toml",
+    "disasters/membership/impalad-host-silent.toml",
+    "disasters/membership/impalad-kill.toml",
+    "disasters/membership/impalad-silent-without-statestored.toml",
+    "disasters/membership/partition-of-the-impalads.toml",
+    "disasters/membership/statestored-host-power-loss.toml",
+    "disasters/membership/statestored-kill.toml",
+    "disasters/membership/statestored-stop.toml",
+];
+
+const STACK: Files = &[
+    "architectures/full-stack.toml",
+    "disasters/stack/catalogd-kill.toml",
+    "disasters/stack/database-host-power-loss.toml",
+    "disasters/stack/database-kill.toml",
+    "disasters/stack/database-power-loss-behind-a-cut.toml",
+    "disasters/stack/datanode-kill.toml",
+    "disasters/stack/datanode-stop.toml",
+    "disasters/stack/impalad-host-silent.toml",
+    "disasters/stack/impalad-kill.toml",
+    "disasters/stack/metastore-host-silent.toml",
+    "disasters/stack/metastore-kill.toml",
+    "disasters/stack/namenode-host-power-loss.toml",
+    "disasters/stack/namenode-kill.toml",
+    "disasters/stack/rack-power-loss.toml",
+    "disasters/stack/statestored-kill.toml",
+];
+
+/// A named set of designs and disasters.
+pub(super) struct Family {
+    pub(super) name: &'static str,
+    pub(super) description: &'static str,
+    files: &'static [Files],
 }
 
-/// Path and content, in the order in which they are compared. An `include` is looked up beside the
-/// including file, here as on the disk.
-type Files = &'static [(&'static str, &'static str)];
+impl Family {
+    fn paths(&self) -> impl Iterator<Item = String> {
+        self.files.iter().copied().flatten().map(|path| format!("{PREFIX}{path}"))
+    }
+}
 
-/// Ways to keep one nameservice up, and what strikes them.
-const HDFS: Files = &[
-    file!("architectures/base.toml"),
-    file!("architectures/tutorial-sshfence.toml"),
-    file!("architectures/stock-qjm.toml"),
-    file!("architectures/tuned-qjm.toml"),
-    file!("architectures/nfs-sshfence.toml"),
-    file!("architectures/nfs-no-fencing.toml"),
-    file!("architectures/secondary-namenode.toml"),
-    file!("disasters/process-kill.toml"),
-    file!("disasters/host-power-loss.toml"),
-    file!("disasters/freeze-20s.toml"),
-    file!("disasters/partition-of-the-active.toml"),
-    file!("disasters/partition-of-the-control-plane.toml"),
-    file!("disasters/journal-majority-loss.toml"),
+pub(super) const FAMILIES: &[Family] = &[
+    Family {
+        name: OVERVIEW_FAMILY,
+        description: "Single-site HA and five DR designs under six disasters (about a minute)",
+        files: &[OVERVIEW],
+    },
+    Family {
+        name: DEFAULT_FAMILY,
+        description: "All DR designs, services and disasters (the default, and the slowest)",
+        files: &[WHOLE, DISASTERS, DAEMONS],
+    },
+    Family {
+        name: "sites",
+        description: "All DR designs, without Impala and single-daemon failures",
+        files: &[SITES, DISASTERS],
+    },
+    Family {
+        name: "ingest",
+        description: "Active-active with DistCp replication or with dual ingest",
+        files: &[INGEST],
+    },
+    Family {
+        name: "switching",
+        description: "Routing traffic to another site: DNS, a movable address or GSLB",
+        files: &[SWITCHING],
+    },
+    Family {
+        name: "mistakes",
+        description: "Recovery from accidental deletes: trash, snapshots or a second site",
+        files: &[MISTAKES],
+    },
+    Family {
+        name: "hdfs",
+        description: "NameNode HA: QJM, a shared NFS directory or a Secondary NameNode",
+        files: &[HDFS],
+    },
+    Family {
+        name: "database",
+        description: "MySQL and PostgreSQL replication for the Metastore database",
+        files: &[DATABASE],
+    },
+    Family {
+        name: "metastore",
+        description: "Hive Metastore HA: URI list, DNS, virtual IP or load balancer",
+        files: &[METASTORE],
+    },
+    Family {
+        name: "membership",
+        description: "Impala cluster membership: statestore HA and its alternatives",
+        files: &[MEMBERSHIP],
+    },
+    Family {
+        name: "stack",
+        description: "The effect of each daemon failure on each service of one site",
+        files: &[STACK],
+    },
 ];
 
-/// Designs of data centres.
-const SITES: Files = &[
-    file!("architectures/sites/base.toml"),
-    file!("architectures/sites/secondary-namenode.toml"),
-    file!("architectures/sites/single-site-ha.toml"),
-    file!("architectures/sites/cold-standby.toml"),
-    file!("architectures/sites/warm-standby.toml"),
-    file!("architectures/sites/active-active.toml"),
-    file!("architectures/sites/metro-active-active-remote-warm.toml"),
-    file!("architectures/sites/three-city-five-centre.toml"),
-];
-
-/// The same with Impala, and users of every service.
-const WHOLE: Files = &[
-    file!("architectures/whole/base.toml"),
-    file!("architectures/whole/secondary-namenode.toml"),
-    file!("architectures/whole/single-site-ha.toml"),
-    file!("architectures/whole/cold-standby.toml"),
-    file!("architectures/whole/warm-standby.toml"),
-    file!("architectures/whole/active-active.toml"),
-    file!("architectures/whole/metro-active-active-remote-warm.toml"),
-    file!("architectures/whole/three-city-five-centre.toml"),
-];
-
-/// What strikes data centres.
-const DISASTERS: Files = &[
-    file!("disasters/sites/namenode-host.toml"),
-    file!("disasters/sites/both-namenodes.toml"),
-    file!("disasters/sites/failover-at-peak.toml"),
-    file!("disasters/sites/database-host.toml"),
-    file!("disasters/sites/two-disks.toml"),
-    file!("disasters/database/corruption-found-after-an-hour.toml"),
-    file!("disasters/sites/files-deleted.toml"),
-    file!("disasters/sites/rack-loss.toml"),
-    file!("disasters/sites/site-outage.toml"),
-    file!("disasters/sites/site-returns.toml"),
-    file!("disasters/sites/site-loss.toml"),
-    file!("disasters/sites/site-loss-ragged.toml"),
-    file!("disasters/sites/site-loss-after-witness.toml"),
-    file!("disasters/sites/city-loss.toml"),
-    file!("disasters/sites/main-isolated.toml"),
-    file!("disasters/sites/metro-cut.toml"),
-    file!("disasters/sites/watchers-cut.toml"),
-    file!("disasters/sites/wan-cut.toml"),
-    file!("disasters/sites/wan-cut-one-way.toml"),
-    file!("disasters/sites/wan-flaps.toml"),
-];
-
-/// The process and the host of each daemon; those of NameNodes and databases are among the others.
-const DAEMONS: Files = &[
-    file!("disasters/daemons/zookeeper-kill.toml"),
-    file!("disasters/daemons/zookeeper-host.toml"),
-    file!("disasters/daemons/journalnode-kill.toml"),
-    file!("disasters/daemons/journalnode-host.toml"),
-    file!("disasters/daemons/namenode-kill.toml"),
-    file!("disasters/daemons/zkfc-kill.toml"),
-    file!("disasters/daemons/datanode-kill.toml"),
-    file!("disasters/daemons/datanode-host.toml"),
-    file!("disasters/daemons/database-kill.toml"),
-    file!("disasters/daemons/metastore-kill.toml"),
-    file!("disasters/daemons/metastore-host.toml"),
-    file!("disasters/daemons/statestored-kill.toml"),
-    file!("disasters/daemons/statestored-host.toml"),
-    file!("disasters/daemons/catalogd-kill.toml"),
-    file!("disasters/daemons/catalogd-host.toml"),
-    file!("disasters/daemons/impalad-kill.toml"),
-    file!("disasters/daemons/impalad-host.toml"),
-    file!("disasters/daemons/kudu-master-kill.toml"),
-    file!("disasters/daemons/kudu-master-host.toml"),
-    file!("disasters/daemons/tablet-server-kill.toml"),
-    file!("disasters/daemons/tablet-server-host.toml"),
-];
-
-/// What a mistake costs, and what gives files back.
-const MISTAKES: Files = &[
-    file!("architectures/deleted-files/base.toml"),
-    file!("architectures/deleted-files/nothing.toml"),
-    file!("architectures/deleted-files/trash.toml"),
-    file!("architectures/deleted-files/snapshots.toml"),
-    file!("architectures/deleted-files/other-site.toml"),
-    file!("architectures/deleted-files/snapshots-and-other-site.toml"),
-    file!("disasters/sites/files-deleted.toml"),
-    file!("disasters/sites/files-removed.toml"),
-];
-
-/// Two sites that both take files: from copies, or from writers; and the way back.
-const INGEST: Files = &[
-    file!("architectures/sites/base.toml"),
-    file!("architectures/sites/active-active.toml"),
-    file!("architectures/sites/active-active-dual-ingest.toml"),
-    file!("disasters/sites/site-outage.toml"),
-    file!("disasters/sites/site-loss.toml"),
-    file!("disasters/sites/site-returns.toml"),
-    file!("disasters/sites/main-isolated.toml"),
-    file!("disasters/sites/watchers-cut.toml"),
-];
-
-/// Ways to lead users to another site.
-const SWITCHING: Files = &[
-    file!("architectures/switching/base.toml"),
-    file!("architectures/switching/names.toml"),
-    file!("architectures/switching/names-kept-too-long.toml"),
-    file!("architectures/switching/addresses.toml"),
-    file!("architectures/switching/gslb.toml"),
-    file!("disasters/sites/site-outage.toml"),
-    file!("disasters/sites/site-loss.toml"),
-    file!("disasters/sites/main-isolated.toml"),
-];
-
-/// Ways to keep a database up.
-const DATABASE: Files = &[
-    file!("architectures/database/mysql-async.toml"),
-    file!("architectures/database/mysql-group-replication.toml"),
-    file!("architectures/database/mysql-semisync.toml"),
-    file!("architectures/database/postgres-sync.toml"),
-    file!("disasters/database/corruption-found-after-an-hour.toml"),
-    file!("disasters/database/database-loss.toml"),
-    file!("disasters/database/freeze-20s.toml"),
-    file!("disasters/database/host-power-loss.toml"),
-    file!("disasters/database/partition.toml"),
-    file!("disasters/database/power-loss-while-replicas-lag.toml"),
-    file!("disasters/database/process-kill.toml"),
-    file!("disasters/database/process-stop.toml"),
-    file!("disasters/database/slow-disk.toml"),
-];
-
-/// Ways to a Metastore.
-const METASTORE: Files = &[
-    file!("architectures/hms/hms-uri-list.toml"),
-    file!("architectures/hms/hms-active-standby-dns.toml"),
-    file!("architectures/hms/hms-active-standby-vip.toml"),
-    file!("architectures/hms/hms-load-balanced.toml"),
-    file!("architectures/hms/hms-lvs.toml"),
-    file!("architectures/hms/hms-local.toml"),
-    file!("architectures/hms/hms-on-kudu.toml"),
-    file!("disasters/hms/database-kill.toml"),
-    file!("disasters/hms/metastore-cut-from-database.toml"),
-    file!("disasters/hms/metastore-freeze.toml"),
-    file!("disasters/hms/metastore-host-power-loss.toml"),
-    file!("disasters/hms/metastore-host-silent.toml"),
-    file!("disasters/hms/metastore-kill.toml"),
-    file!("disasters/hms/metastore-stop.toml"),
-];
-
-/// Who is a member of an Impala.
-const MEMBERSHIP: Files = &[
-    file!("architectures/membership/statestore-single.toml"),
-    file!("architectures/membership/statestore-gossip.toml"),
-    file!("architectures/membership/statestore-ha.toml"),
-    file!("architectures/membership/statestore-phi.toml"),
-    file!("architectures/membership/statestore-shared-storage.toml"),
-    file!("disasters/membership/freeze-20s.toml"),
-    file!("disasters/membership/impalad-host-silent.toml"),
-    file!("disasters/membership/impalad-kill.toml"),
-    file!("disasters/membership/impalad-silent-without-statestored.toml"),
-    file!("disasters/membership/partition-of-the-impalads.toml"),
-    file!("disasters/membership/statestored-host-power-loss.toml"),
-    file!("disasters/membership/statestored-kill.toml"),
-    file!("disasters/membership/statestored-stop.toml"),
-];
-
-/// What each daemon's failure costs each service of a whole stack.
-const STACK: Files = &[
-    file!("architectures/full-stack.toml"),
-    file!("disasters/stack/catalogd-kill.toml"),
-    file!("disasters/stack/database-host-power-loss.toml"),
-    file!("disasters/stack/database-kill.toml"),
-    file!("disasters/stack/database-power-loss-behind-a-cut.toml"),
-    file!("disasters/stack/datanode-kill.toml"),
-    file!("disasters/stack/datanode-stop.toml"),
-    file!("disasters/stack/impalad-host-silent.toml"),
-    file!("disasters/stack/impalad-kill.toml"),
-    file!("disasters/stack/metastore-host-silent.toml"),
-    file!("disasters/stack/metastore-kill.toml"),
-    file!("disasters/stack/namenode-host-power-loss.toml"),
-    file!("disasters/stack/namenode-kill.toml"),
-    file!("disasters/stack/rack-power-loss.toml"),
-    file!("disasters/stack/statestored-kill.toml"),
-];
-
-/// What can be compared by name; the first if nothing is said.
-const FAMILIES: [(&str, &[Files]); 10] = [
-    ("whole", &[WHOLE, DISASTERS, DAEMONS]),
-    ("sites", &[SITES, DISASTERS]),
-    ("ingest", &[INGEST]),
-    ("switching", &[SWITCHING]),
-    ("mistakes", &[MISTAKES]),
-    ("hdfs", &[HDFS]),
-    ("database", &[DATABASE]),
-    ("metastore", &[METASTORE]),
-    ("membership", &[MEMBERSHIP]),
-    ("stack", &[STACK]),
-];
-
-/// The content of a file that comes with the program.
+/// Returns the content of a built-in file. The path may contain `..`, as includes do.
 pub(super) fn read(path: &str) -> Option<&'static str> {
     let mut parts: Vec<&str> = Vec::new();
     for part in path.split('/') {
@@ -235,40 +291,35 @@ pub(super) fn read(path: &str) -> Option<&'static str> {
             _ => parts.push(part),
         }
     }
-    let path = parts.join("/");
-    let mut files = FAMILIES.iter().flat_map(|(_, files)| *files).copied().flatten();
-    files.find(|(name, _)| *name == path).map(|(_, content)| *content)
+    SCENARIOS.get_file(parts.join("/").strip_prefix(PREFIX)?)?.contents_utf8()
 }
 
-/// The designs of a family, then its disasters; none: it is no family.
-pub(super) fn family(name: &str) -> Option<Vec<String>> {
-    let (_, files) = FAMILIES.iter().find(|(family, _)| *family == name)?;
-    let files = files.iter().copied().flatten();
-    let files = files.filter(|(name, _)| !name.ends_with("/base.toml"));
-    Some(files.map(|(name, _)| (*name).to_string()).collect())
-}
-
-/// Everything that comes with the program, family by family.
+/// Lists the members of all families, then the other scenarios in path order.
+///
+/// Omits include-only files (`base.toml`) and the validation experiments.
 pub(super) fn all() -> Vec<String> {
-    let mut all: Vec<String> = Vec::new();
-    for file in FAMILIES.iter().filter_map(|(name, _)| family(name)).flatten() {
-        if !all.contains(&file) {
-            all.push(file);
-        }
+    let mut others = Vec::new();
+    let mut folders = Vec::from_iter(SCENARIOS.dirs().filter(|dir| dir.path() != "fidelity"));
+    while let Some(folder) = folders.pop() {
+        folders.extend(folder.dirs());
+        others.extend(folder.files().map(|file| format!("{PREFIX}{}", file.path().display())));
     }
-    all
+    others.retain(|path| path.ends_with(".toml") && !path.ends_with("/base.toml"));
+    others.sort();
+    without_repeats(FAMILIES.iter().flat_map(Family::paths).chain(others))
 }
 
-/// What `hadr compare` compares: files, and the members of families that are named among them.
-pub(super) fn compared(files: &[String]) -> Vec<String> {
-    let first = [FAMILIES[0].0.to_string()];
-    let files = if files.is_empty() { &first } else { files };
-    let members = |file: &String| family(file).unwrap_or_else(|| vec![file.clone()]);
-    let mut all: Vec<String> = Vec::new();
-    for file in files.iter().flat_map(members) {
-        if !all.contains(&file) {
-            all.push(file); // families share some
-        }
-    }
-    all
+/// Expands the family names among the arguments of `hadr compare` into paths.
+pub(super) fn compared(arguments: &[String]) -> Vec<String> {
+    let default = [DEFAULT_FAMILY.to_string()];
+    let arguments = if arguments.is_empty() { &default } else { arguments };
+    without_repeats(arguments.iter().flat_map(|argument| {
+        let family = FAMILIES.iter().find(|family| family.name == argument);
+        family.map_or_else(|| vec![argument.clone()], |family| family.paths().collect())
+    }))
+}
+
+fn without_repeats(paths: impl Iterator<Item = String>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    paths.filter(|path| seen.insert(path.clone())).collect()
 }

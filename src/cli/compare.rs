@@ -38,40 +38,40 @@ use crate::scenario::prices::{PRICES, Prices};
 use crate::scenario::{Document, Scenario, Vocabulary};
 use crate::systems::Registry;
 
-/// Compare architectures under disasters, over the same replications
+/// Compare designs under disasters: RTO, RPO, split brain and cost
 ///
-/// Files with a [topology] are architectures, files with nothing but faults are disasters; an
-/// architecture that brings faults of its own is run as it is. Families come with hadr and are
-/// compared by their names: `whole`, designs of data centres with every service under every
-/// disaster (if nothing is said); `sites`, the same without Impala and the loss of single daemons,
-/// which is quicker; `ingest`, two sites that both take files; `switching`, ways to lead users to
-/// another site; `mistakes`, files that somebody deletes; ways to keep one service up: `hdfs`,
-/// `database`, `metastore`, `membership` (of an Impala); and `stack`, one site under heavier load.
-/// What is set of `fault` and `every` is set in disasters, everything else in architectures. Files
-/// of the same name go by their paths.
+/// Runs each design under each disaster with the same seeds, prints a summary and writes an HTML
+/// report. Start with `hadr compare overview`. Without arguments, it runs the family `whole`, which
+/// takes an hour or more on two cores. `hadr list families` describes the built-in families.
+///
+/// A file with a [topology] is a design, and a file with only faults is a disaster. A design that
+/// defines its own faults runs with those faults only. `--set` applies `fault` and `every` to the
+/// disasters, and all other keys to the designs.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS_OF_DISASTERS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["junit", "sarif"])))]
 pub(super) struct CompareArgs {
-    /// Architectures and disasters
+    /// Design files, disaster files or names of built-in families
     pub(super) files: Vec<String>,
 
     #[command(flatten)]
     pub(super) set: SetArgs,
 
-    /// Replications of each pair
+    /// Runs per design and disaster (`overview` defaults to 10)
     #[arg(long, value_name = "N", default_value_t = 60, help_heading = "Reproduction",
+          default_value_if("files", builtin::OVERVIEW_FAMILY, "10"),
           value_parser = value_parser!(u64).range(1..=RUNS_MAX))]
     pub(super) runs: u64,
 
-    /// Seed of the first replication; the k-th has this plus k
+    /// Seed of the first run; further runs use the following seeds
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
           value_parser = value_parser!(u64).range(..1 << 63))]
     pub(super) seed: u64,
 
-    /// Stop as soon as each median RTO is known to so many percent (or half a second) to both
-    /// sides, and to so many points how often writes are lost or split brain comes about, and
-    /// objectives and --fail-if-worse are decided; after --runs at the latest
+    /// Stop before --runs once the results are this precise
+    ///
+    /// Each median RTO must be known to ±PERCENT (or ±0.5 s), and the rates of data loss and split
+    /// brain to ±PERCENT points. Objectives and --fail-if-worse must also be decided.
     #[arg(
         long,
         value_name = "PERCENT",
@@ -84,11 +84,11 @@ pub(super) struct CompareArgs {
     #[command(flatten)]
     pub(super) parts: PartArgs,
 
-    /// A design that the others are measured against: yours as it was
-    #[arg(long, value_name = "FILE", help_heading = "Judgement")]
+    /// Reference design to compare the others with, such as your current configuration
+    #[arg(long, value_name = "FILE", help_heading = "Evaluation")]
     pub(super) baseline: Option<String>,
 
-    /// Fail if a design does worse than the baseline, beyond chance, in one of these: rto_p50,
+    /// Fail if a design is significantly worse than the baseline in any of these: rto_p50,
     /// rto_p95, rto_p99, rpo, split_brain
     #[arg(
         long,
@@ -96,21 +96,21 @@ pub(super) struct CompareArgs {
         value_delimiter = ',',
         value_parser = criterion,
         requires = "baseline",
-        help_heading = "Judgement"
+        help_heading = "Evaluation"
     )]
     pub(super) fail_if_worse: Vec<Criterion>,
 
-    /// Rank the settings of each design in report.html, by so many trajectories through their
-    /// ranges, as `hadr sweep --screen` does
+    /// Rank the settings of each design by their effect, in report.html. N is the number of
+    /// trajectories of the sensitivity analysis (see `hadr sweep --screen`)
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=1_000),
           help_heading = "Output")]
     pub(super) screen: Option<u64>,
 
-    /// Threads; all cores if nothing is said
+    /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
     pub(super) jobs: Option<NonZeroUsize>,
 
-    /// Show a table of each disaster and service, however many there are
+    /// Print all tables: each disaster and service, with confidence intervals and recovery phases
     #[arg(long, help_heading = "Output")]
     pub(super) details: bool,
 
@@ -127,7 +127,7 @@ pub(super) struct CompareArgs {
 /// What is written of a comparison, and where.
 #[derive(Args)]
 pub(super) struct FolderArgs {
-    /// Write summary.json, runs.csv, manifest.json, report.html and plots there
+    /// Folder for report.html, summary.json, runs.csv, manifest.json and plots
     #[arg(
         long,
         value_name = "DIR",
@@ -141,8 +141,8 @@ pub(super) struct FolderArgs {
           help_heading = "Output")]
     pub(super) lang: Language,
 
-    /// What servers, places, lines and energy cost you: edit what `hadr list prices` prints
-    #[arg(long, value_name = "FILE", help_heading = "Judgement")]
+    /// Your prices for servers, staff, sites, links and energy (template: `hadr list prices`)
+    #[arg(long, value_name = "FILE", help_heading = "Evaluation")]
     pub(super) prices: Option<String>,
 }
 
@@ -276,7 +276,7 @@ impl CompareArgs {
             }
         }
         if designs.is_empty() {
-            let message = "no architecture: at least one file needs a [topology]";
+            let message = "no design to compare: at least one file needs a [topology]";
             return Err(Failure::BadInput(message.to_string()));
         }
         super::compare_gate::measured_alike(&self.fail_if_worse, &designs)?;
@@ -301,16 +301,16 @@ impl CompareArgs {
             && let Some(Design { file, .. }) =
                 designs.iter().filter(is_judged).find(|one| !is_architecture(one))
         {
-            let why = "would pass without having met it; leave its faults out, or the disaster";
+            let hint = "remove its [[fault]] entries or omit the disaster";
             return Err(Failure::BadInput(format!(
-                "{disaster}: {file} brings faults of its own, and {why}"
+                "cannot apply {disaster} to {file}, which already defines faults; {hint}"
             )));
         }
         if let Some(Design { file, .. }) = designs.iter().filter(is_judged).rfind(is_architecture)
             && disasters.is_empty()
         {
             let calm =
-                format!("{file}: no fault strikes it; name a disaster, such as {A_DISASTER}");
+                format!("{file}: no fault is injected; add a disaster, such as {A_DISASTER}");
             if !self.fail_if_worse.is_empty() {
                 return Err(Failure::BadInput(calm));
             }
@@ -372,7 +372,7 @@ impl CompareArgs {
             let is_reached = precision::is_reached(&summary, percent);
             let is_decided = || precision::is_decided(&found, &summary, &self.fail_if_worse);
             if asked == self.runs || is_reached && is_decided() {
-                let is = if is_reached { "is" } else { "is not" };
+                let is = if is_reached { "was" } else { "was not" };
                 if !(is_reached && quiet) {
                     complain(&format!("--precision {percent} {is} reached after {asked} runs"));
                 }
@@ -396,12 +396,15 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     let prices = args.folder.prices()?; // a mistake there is told before hours are spent
     if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
         let file = args.folder.prices.as_deref().unwrap_or("built in");
-        let why = format!("{file}: there is no role \"{role}\"; see `hadr list roles`");
+        let why = format!("{file}: unknown role \"{role}\"; see `hadr list roles`");
         return Err(Failure::BadInput(why));
     }
     let grid = args.grid(&registry)?;
     let words = Vocabulary::of(&registry);
     if !args.output.style.quiet {
+        if args.files.is_empty() && args.parts.merged.is_empty() {
+            announce_full_comparison(args, &grid);
+        }
         tell_of_keys(
             &Vec::from_iter(grid.designs.iter().map(|one| (&*one.file, &one.set))),
             &words,
@@ -410,7 +413,7 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     if grid.scenarios.iter().all(Option::is_none) {
         let why = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());
         let why = why.unwrap_or_default();
-        return Err(Failure::BadInput(format!("no disaster can strike any design: {why}")));
+        return Err(Failure::BadInput(format!("no disaster applies to any design: {why}")));
     }
     let campaign = Campaign {
         command: args.reproduce(),
@@ -437,6 +440,19 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     tell(args, &grid, &comparison, registry)
 }
 
+/// Warns that `hadr compare` without arguments takes long, before the first run starts.
+fn announce_full_comparison(args: &CompareArgs, grid: &Grid) {
+    let runs = grid.scenarios.iter().flatten().count() as u64 * args.parts.part().size(args.runs);
+    let limit = if args.precision.is_some() { "up to " } else { "" };
+    complain(&format!(
+        "Comparing {} designs under {} disasters: {limit}{runs} runs.\n\
+         For a result in about a minute, use `{} compare overview`.",
+        grid.designs.len(),
+        grid.disasters.len(),
+        program()
+    ));
+}
+
 /// Whether a service of a design was away for good in some run, and never there.
 fn has_idle_service(comparison: &Comparison, design: &str) -> bool {
     let cells = comparison.plan.cells.iter().zip(&comparison.records);
@@ -456,10 +472,13 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
     let decision = decide(comparison, &grid.commands, offers, &prices.currency);
     let summary = Summary { decision, ..summarize(comparison) };
     if summary.decision.is_none() && !summary.years.is_empty() && !args.output.style.quiet {
-        complain("no bills and no advice: no service is in all designs, or nothing has struck any");
+        complain(
+            "note: costs and recommendations are omitted, because the designs have no service in \
+             common or no fault was injected",
+        );
     }
     if summary.decision.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
-        complain("no workload has writes that are read back: the advice knows of no loss");
+        complain("note: no workload verifies its writes, so the recommendation ignores data loss");
     }
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let plots = report::plots::plots(&summary);
@@ -486,11 +505,15 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
     match args.output.format {
         Format::Text => {
             let shown = Shown { paint: args.output.paint(), details: args.details };
-            let text =
-                report::compare_text::compare((&summary, &designs), shown, digest, &reproduce);
-            args.output.print(&text);
-            let written = args.folder.out.display();
-            args.output.print(&format!("written: {written}/report.html, summary.json, runs.csv"));
+            let is_overview = args.files.iter().any(|file| file == builtin::OVERVIEW_FAMILY);
+            args.output.print(&if is_overview && !args.details {
+                report::compare_brief::render(&summary, shown.paint, &reproduce)
+            } else {
+                report::compare_text::compare((&summary, &designs), shown, digest, &reproduce)
+            });
+            let folder = args.folder.out.display();
+            args.output
+                .print(&format!("report: {folder}/report.html (data: summary.json, runs.csv)"));
         }
         Format::Json => args.output.print(&json),
     }

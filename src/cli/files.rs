@@ -20,12 +20,19 @@ impl FileReader for Disk {
         if let Some(content) = builtin::read(path) {
             return Ok(content.as_bytes().to_vec());
         }
-        let found = std::fs::metadata(path).map_err(|error| error.to_string())?;
+        let found =
+            std::fs::metadata(path).map_err(|error| match path.starts_with("builtin/") {
+                true => "no such built-in file; see `hadr list scenarios`".to_string(),
+                false => error.to_string(),
+            })?;
         if found.is_dir() {
-            return Err("it is a folder".to_string());
+            return Err("expected a file, but this is a folder".to_string());
         }
         if FILE_BYTES_MAX < found.len() {
-            return Err(format!("it has {} bytes; at most {FILE_BYTES_MAX} are read", found.len()));
+            return Err(format!(
+                "the file has {} bytes; the limit is {FILE_BYTES_MAX}",
+                found.len()
+            ));
         }
         std::fs::read(path).map_err(|error| error.to_string())
     }

@@ -1,191 +1,304 @@
-//! List: what the registered systems offer.
-//!
-//! Here: one table a word.
-//! Never here: a system's name.
-//! Modelled on: DESIGN 6.
+//! `hadr list`: the names that scenarios and commands can use, one table per topic.
 
-use clap::{Args, ValueEnum};
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::builtin;
-use super::common::{SetArgs, print, read};
-use super::{Failure, Outcome};
+use clap::{Args, Command, CommandFactory, ValueEnum};
+use serde_json::{Value, json};
+
+use super::common::{Format, SetArgs, print, program, read};
+use super::{Cli, Failure, Outcome, builtin};
 use crate::check::FAMILIES;
 use crate::oracle::PROPERTIES;
-use crate::report::check_text::word;
-use crate::report::columns::table;
+use crate::report::check_text::label;
+use crate::report::{columns, pretty};
+use crate::scenario::aliases::{ALIASES, standard_name};
 use crate::scenario::cities::round_trips;
 use crate::scenario::hazards::HAZARDS;
 use crate::scenario::prices::PRICES;
 use crate::scenario::{Document, Vocabulary};
 use crate::systems::Registry;
 
-/// What can be listed.
+/// List built-in scenarios, faults, configuration keys and other names
+#[derive(Args)]
+pub(super) struct ListArgs {
+    /// What to list; omit it to list the topics
+    #[arg(value_enum)]
+    topic: Option<Topic>,
+
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum What {
-    /// Systems and their model versions
+enum Topic {
+    /// Sets of designs and disasters for `hadr compare`
+    Families,
+    /// Built-in designs, disasters, test cases and fuzzing scenarios
+    Scenarios,
+    /// Modelled systems and their model versions
     Systems,
-    /// Kinds of process
+    /// Kinds of process that a topology can contain
     Roles,
-    /// What users call
+    /// Client workloads for which RTO and RPO are measured
     Services,
     /// Kinds of fault
     Faults,
-    /// Names for whoever plays a part
+    /// Fault targets that are resolved at run time, such as active-namenode
     Selectors,
-    /// Commands of operators
+    /// Operator commands that an `admin` fault can run
     Commands,
-    /// Protocol steps
-    Marks,
-    /// Lines of the timeline
-    Notes,
-    /// Kinds of message
+    /// Protocol steps that can trigger a fault
+    #[value(alias = "marks")]
+    Tracepoints,
+    /// Timeline events, which can also trigger a fault
+    #[value(alias = "notes")]
+    Events,
+    /// Message types that a fault can drop or delay
     Messages,
-    /// What every run is judged by
+    /// Safety and liveness properties that are checked in every run
     Properties,
-    /// What `hadr check` looks for
+    /// Rules of `hadr check`
     Checks,
-    /// Historic bugs
-    Plants,
-    /// Sizes that a scenario can give
+    /// Known bugs that --inject-bug can reintroduce
+    #[value(alias = "plants")]
+    Bugs,
+    /// Data sizes that a scenario can set, with their defaults
     Sizes,
-    /// Configuration keys with stock value and meaning
+    /// Modelled configuration keys, with their defaults and units
     Keys,
-    /// Designs and disasters that come with hadr
-    Scenarios,
-    /// Cities whose distance is known: name sites' regions after them
+    /// Region names with known round-trip times
     Cities,
-    /// What `hadr compare` takes servers, people, places and energy to cost, as a file to edit
+    /// Default prices, as a template for `hadr compare --prices`
     Prices,
-    /// How often `hadr years` takes hosts, racks and sites to fail, as a file to edit
+    /// Default failure rates, as a template for `hadr years --hazards`
     Hazards,
+    /// Older names that still work, and their current names
+    Aliases,
 }
 
-/// List systems, roles, services, faults, marks, properties, plants, keys or scenarios
-#[derive(Args)]
-pub(super) struct ListArgs {
-    /// What to list
-    #[arg(value_enum)]
-    what: What,
-}
-
-/// The kinds of fault, as a scenario writes them.
 const FAULTS: &[(&str, &str)] = &[
-    ("kill", "SIGKILL; its kernel closes the sockets"),
-    ("stop", "SIGSTOP: its kernel still accepts, it answers nothing"),
-    ("freeze", "a host's virtual machine does not run"),
-    ("power-loss", "a host ends without a word; what was not synced is lost"),
-    ("silence", "all packets of a host are dropped; its processes go on"),
-    ("new-address", "a host comes back at another address: whoever knows the old one asks in vain"),
-    ("cut", "packets between the target and others are dropped, one way or both"),
-    ("flap", "a cut that comes and goes"),
-    ("swizzle", "hosts are cut off one by one in a drawn order, and connected in another"),
-    ("partition", "hosts lose each other: one, halves, a bridge between halves, a ring"),
-    ("loss", "a share of packets is lost, and sent again"),
-    ("duplication", "a share of packets travels twice"),
-    ("delay", "packets take longer"),
-    ("throttle", "packets get no more than a bandwidth"),
-    ("message-late", "a message of one kind, or its answer, comes late"),
-    ("message-lost", "a message of one kind, or its answer, is lost with its connection"),
-    ("cpu-slow", "all work on a host takes longer"),
-    ("disk-slow", "a host's disks take longer"),
-    ("surge", "users on a host call more often"),
-    ("disk-stall", "a host's disks answer nothing"),
-    ("disk-full", "a host's disks refuse to store"),
-    ("disk-lie", "a host's disks report a sync that they have not made"),
-    ("disk-wipe", "a process is killed and what it stored is erased"),
-    ("disk-corrupt", "a process is killed and the end of its log can no longer be read"),
-    ("restart", "processes are taken down and started one after the other"),
-    ("clock-jump", "a host's wall clock is set forward or back"),
-    ("clock-drift", "a host's clocks run faster or slower"),
-    ("supervise", "somebody looks after the daemons: whichever is down is started"),
-    ("admin", "an operator gives a command"),
-    ("restore", "a process starts from a copy of another's files, or from an old one of its own"),
-    ("typo", "a process is restarted with one line of its configuration wrong"),
+    ("kill", "kill a process (SIGKILL); the kernel closes its sockets"),
+    ("stop", "pause a process (SIGSTOP); the kernel still accepts its connections"),
+    ("freeze", "pause a whole host, like a suspended virtual machine"),
+    ("power-loss", "power off a host; peers are not notified and unsynced writes are lost"),
+    ("isolate", "drop all packets to and from a host; its processes keep running"),
+    ("new-address", "give a host a new IP address; the old address stops responding"),
+    ("network-partition", "drop packets between the target and other hosts, one way or both"),
+    ("flap", "partition and reconnect the target repeatedly"),
+    ("swizzle", "isolate hosts in a random order, then reconnect them in another order"),
+    ("partition", "split a group of hosts by `shape`: one, halves, bridge or ring"),
+    ("loss", "drop a fraction of packets; TCP retransmits them"),
+    ("duplication", "duplicate a fraction of packets"),
+    ("delay", "add network latency"),
+    ("throttle", "limit network bandwidth"),
+    ("message-late", "delay requests or replies of one type"),
+    ("message-lost", "drop requests or replies of one type and reset their connection"),
+    ("cpu-slow", "slow down all computation on a host"),
+    ("disk-slow", "slow down the disks of a host"),
+    ("surge", "multiply the request rate of the clients on a host"),
+    ("disk-stall", "block all disk I/O on a host"),
+    ("disk-full", "fail disk writes on a host"),
+    ("disk-fake-sync", "make the disks of a host acknowledge fsync without persisting the data"),
+    ("disk-wipe", "kill a process and erase its files"),
+    ("disk-corrupt", "kill a process and corrupt the end of its log"),
+    ("restart", "restart processes one after another (rolling restart)"),
+    ("clock-jump", "step the wall clock of a host forward or back"),
+    ("clock-drift", "make the clocks of a host run fast or slow"),
+    ("supervise", "restart any daemon that is down, as a process supervisor does"),
+    ("admin", "run an operator command (see `hadr list commands`)"),
+    ("restore", "start a process from another process's files, or an old copy of its own"),
+    ("misconfigure", "restart a process with one wrong configuration value"),
 ];
 
 pub(super) fn run(args: &ListArgs, registry: &Registry) -> Outcome {
-    let pair = |name: &str, meaning: &str| vec![name.to_string(), meaning.to_string()];
-    let rows: Vec<Vec<String>> = match args.what {
-        What::Systems => registry
-            .systems()
-            .iter()
-            .map(|system| pair(system.name, &format!("model version {}", system.model_version)))
-            .collect(),
-        What::Roles => registry.roles().map(|role| pair(role.name, role.meaning)).collect(),
-        What::Services => registry.services().map(|one| pair(one.name, one.meaning)).collect(),
-        What::Faults => FAULTS.iter().map(|(name, meaning)| pair(name, meaning)).collect(),
-        What::Selectors => registry.selectors().map(|one| pair(one.name, one.meaning)).collect(),
-        What::Commands => registry.commands().map(|one| pair(one.name, one.meaning)).collect(),
-        What::Marks => {
-            registry.marks().map(|mark| step(mark.name, mark.ends_phase, mark.meaning)).collect()
-        }
-        What::Notes => registry
-            .notes()
-            .map(|note| step(note.name, registry.phase_ended_by(note.note()), note.phrase))
-            .collect(),
-        What::Messages => registry.messages().map(|(name, meaning)| pair(&name, meaning)).collect(),
-        What::Properties => PROPERTIES.iter().map(|one| pair(one.name, one.meaning)).collect(),
-        What::Checks => FAMILIES
-            .iter()
-            .flat_map(|family| family.rules)
-            .map(|rule| {
-                vec![rule.id.to_string(), word(rule.severity).to_string(), rule.title.to_string()]
-            })
-            .collect(),
-        What::Plants => registry.plants().map(|one| pair(one.name, one.meaning)).collect(),
-        What::Sizes => registry
-            .sizes()
-            .map(|size| {
-                vec![size.name.to_string(), size.default.to_string(), size.meaning.to_string()]
-            })
-            .collect(),
-        What::Keys => keys(registry),
-        What::Scenarios => scenarios(registry)?,
-        What::Cities => round_trips()
-            .map(|(one, other, span)| vec![one.to_string(), other.to_string(), span.to_string()])
-            .collect(),
-        What::Prices => vec![vec![PRICES.to_string()]],
-        What::Hazards => vec![vec![HAZARDS.to_string()]],
+    let topic = args.topic.map_or("topics".to_string(), |topic| topic.row()[0].clone());
+    let table = match args.topic {
+        Some(topic) => topic.table(registry)?,
+        None => Table::new(DESCRIBED, Topic::value_variants().iter().map(|topic| topic.row())),
     };
-    print(&table(&rows));
+    let table = table.with_aliases(&topic);
+    match args.format {
+        Format::Json => print(&pretty(&table.to_json(&topic))),
+        Format::Text => {
+            print(&columns::table(&table.rows));
+            if args.topic.is_none() {
+                print(&format!("\nRun `{} list TOPIC` to see one of them.", program()));
+            }
+        }
+    }
     Ok(())
 }
 
-fn scenarios(registry: &Registry) -> Result<Vec<Vec<String>>, Failure> {
-    let words = Vocabulary::of(registry);
-    let about = |path: String| {
-        let about = match read(&path, &SetArgs::default(), &words)? {
+const DESCRIBED: [&str; 2] = ["name", "description"];
+
+struct Table {
+    /// The field names in JSON.
+    columns: Vec<&'static str>,
+    rows: Vec<Vec<String>>,
+}
+
+impl Table {
+    fn new<const N: usize>(
+        columns: [&'static str; N],
+        rows: impl IntoIterator<Item = [impl Into<String>; N]>,
+    ) -> Table {
+        let rows = rows.into_iter().map(|row| row.map(Into::into).to_vec());
+        Table { columns: columns.to_vec(), rows: rows.collect() }
+    }
+
+    /// Lists entries under their standard names, and appends a row for each older name.
+    fn with_aliases(mut self, topic: &str) -> Table {
+        let column = |name: &str| self.columns.iter().position(|column| *column == name);
+        let (Some(name), Some(description)) = (column("name"), column("description")) else {
+            return self;
+        };
+        let mut older = Vec::new();
+        for row in &mut self.rows {
+            row[name] = standard_name(topic, &row[name]).to_string();
+            for alias in ALIASES.iter().filter(|alias| alias.topic == topic) {
+                if alias.new == row[name] {
+                    let mut row = row.clone();
+                    row[name] = alias.old.to_string();
+                    row[description] = format!("alias of {}", alias.new);
+                    older.push(row);
+                }
+            }
+        }
+        self.rows.extend(older);
+        self
+    }
+
+    fn to_json(&self, topic: &str) -> Value {
+        let items = self.rows.iter().map(|row| BTreeMap::from_iter(self.columns.iter().zip(row)));
+        json!({ "schema": "hadr.list/1", "topic": topic, "items": Vec::from_iter(items) })
+    }
+}
+
+impl Topic {
+    /// The name and description of the topic, as in `--help`.
+    fn row(self) -> [String; 2] {
+        let value = self.to_possible_value().expect("no topic is skipped");
+        [value.get_name().to_string(), value.get_help().cloned().unwrap_or_default().to_string()]
+    }
+
+    fn table(self, registry: &Registry) -> Result<Table, Failure> {
+        macro_rules! described {
+            ($specs:expr) => {
+                Table::new(DESCRIBED, $specs.map(|spec| [spec.name, spec.meaning]))
+            };
+        }
+        Ok(match self {
+            Topic::Families => Table::new(
+                DESCRIBED,
+                builtin::FAMILIES.iter().map(|family| [family.name, family.description]),
+            ),
+            Topic::Scenarios => scenarios(registry)?,
+            Topic::Systems => Table::new(
+                DESCRIBED,
+                registry.systems().iter().map(|system| {
+                    [system.name.to_string(), format!("model version {}", system.model_version)]
+                }),
+            ),
+            Topic::Roles => described!(registry.roles()),
+            Topic::Services => described!(registry.services()),
+            Topic::Selectors => described!(registry.selectors()),
+            Topic::Commands => described!(registry.commands()),
+            Topic::Properties => described!(PROPERTIES.iter()),
+            Topic::Bugs => described!(registry.plants()),
+            Topic::Faults => Table::new(DESCRIBED, FAULTS.iter().map(|&(name, text)| [name, text])),
+            Topic::Tracepoints => {
+                steps(registry.marks().map(|spec| (spec.name, spec.ends_phase, spec.meaning)))
+            }
+            Topic::Events => steps(
+                registry
+                    .notes()
+                    .map(|spec| (spec.name, registry.phase_ended_by(spec.note()), spec.phrase)),
+            ),
+            Topic::Messages => {
+                Table::new(DESCRIBED, registry.messages().map(|(name, text)| [name, text.into()]))
+            }
+            Topic::Checks => Table::new(
+                ["name", "severity", "description"],
+                FAMILIES
+                    .iter()
+                    .flat_map(|family| family.rules)
+                    .map(|rule| [rule.id, label(rule.severity), rule.title]),
+            ),
+            Topic::Sizes => Table::new(
+                ["name", "default", "description"],
+                registry
+                    .sizes()
+                    .map(|size| [size.name.into(), size.default.to_string(), size.meaning.into()]),
+            ),
+            Topic::Keys => keys(registry),
+            Topic::Cities => Table::new(
+                ["from", "to", "round_trip"],
+                round_trips().map(|(from, to, time)| [from.into(), to.into(), time.to_string()]),
+            ),
+            Topic::Prices => Table::new(["toml"], [[PRICES]]),
+            Topic::Hazards => Table::new(["toml"], [[HAZARDS]]),
+            Topic::Aliases => aliases(),
+        })
+    }
+}
+
+fn scenarios(registry: &Registry) -> Result<Table, Failure> {
+    let vocabulary = Vocabulary::of(registry);
+    let mut rows = Vec::new();
+    for path in builtin::all() {
+        let about = match read(&path, &SetArgs::default(), &vocabulary)? {
             Document::Scenario(scenario) => scenario.about,
             Document::Disaster(disaster) => disaster.about,
         };
         let about = about.split_whitespace().collect::<Vec<_>>().join(" ");
-        let first = about.split_inclusive(". ").next().unwrap_or_default().trim();
-        Ok(vec![path, first.to_string()])
-    };
-    builtin::all().into_iter().map(about).collect()
+        let first_sentence = about.split_inclusive(". ").next().unwrap_or_default().trim();
+        rows.push([path, first_sentence.to_string()]);
+    }
+    Ok(Table::new(DESCRIBED, rows))
 }
 
-fn keys(registry: &Registry) -> Vec<Vec<String>> {
+fn keys(registry: &Registry) -> Table {
     let mut rows = Vec::new();
     for section in registry.sections() {
         for key in section.keys {
-            let stock = section.profiles.iter().map(|profile| key.stock_text(*profile));
-            let mut stock: Vec<String> = stock.collect();
-            stock.dedup();
-            rows.push(vec![
+            let defaults = section.profiles.iter().map(|profile| key.stock_text(*profile));
+            let mut defaults: Vec<String> = defaults.collect();
+            defaults.dedup();
+            rows.push([
                 section.name.to_string(),
                 key.name().to_string(),
-                stock.join(" | "),
+                defaults.join(" | "),
                 format!("{:?}", key.unit()).to_lowercase(),
                 key.meaning().to_string(),
             ]);
         }
     }
-    rows
+    Table::new(["section", "name", "default", "unit", "description"], rows)
 }
 
-/// The row of a mark or a note.
-fn step(name: &str, ends_phase: Option<&str>, meaning: &str) -> Vec<String> {
-    let phase = ends_phase.map_or(String::new(), |phase| format!("ends {phase}"));
-    vec![name.to_string(), phase, meaning.to_string()]
+/// Tracepoints or events, each with the recovery phase that it ends.
+fn steps<'a>(steps: impl Iterator<Item = (&'a str, Option<&'a str>, &'a str)>) -> Table {
+    let rows = steps.map(|(name, phase, description)| {
+        let phase = phase.map_or(String::new(), |phase| format!("ends {phase}"));
+        [name.to_string(), phase, description.to_string()]
+    });
+    Table::new(["name", "phase", "description"], rows)
+}
+
+/// The older names of scenario files, and those of the command line as clap knows them.
+fn aliases() -> Table {
+    let row = |kind: &str, old: &str, new: &str| [kind, old, new].map(str::to_string);
+    let mut rows =
+        BTreeSet::from_iter(ALIASES.iter().map(|alias| row(alias.topic, alias.old, alias.new)));
+    for flag in Cli::command().get_subcommands().flat_map(Command::get_arguments) {
+        let new = format!("--{}", flag.get_long().unwrap_or_default());
+        let older = flag.get_all_aliases().unwrap_or_default();
+        rows.extend(older.iter().map(|old| row("flags", &format!("--{old}"), &new)));
+    }
+    for topic in Topic::value_variants().iter().filter_map(Topic::to_possible_value) {
+        let older = topic.get_name_and_aliases().skip(1);
+        rows.extend(older.map(|old| row("topics", old, topic.get_name())));
+    }
+    Table::new(["kind", "name", "alias_of"], rows)
 }

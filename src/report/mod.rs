@@ -8,6 +8,7 @@
 pub mod check_json;
 pub mod check_text;
 pub mod columns;
+pub(crate) mod compare_brief;
 mod compare_choice;
 pub mod compare_json;
 pub mod compare_overview;
@@ -21,6 +22,7 @@ pub mod edn;
 pub mod fuzz_json;
 pub mod fuzz_text;
 mod html;
+pub(crate) mod labels;
 mod machines;
 pub mod paint;
 pub mod perfetto;
