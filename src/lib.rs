@@ -1,8 +1,8 @@
 //! hadr: a deterministic simulator of the Hadoop stack's high availability and disaster recovery.
 //!
-//! Here: the layers of docs/ARCHITECTURE.md, one folder each.
+//! Here: the layers of docs/architecture.md, one folder each.
 //! Never here: anything that reads a clock, the environment or a terminal below `cli`.
-//! Modelled on: the upstream systems named in docs/MODELS.md.
+//! Modelled on: the upstream systems named in docs/systems/README.md.
 
 pub mod campaign;
 pub mod check;

@@ -1,6 +1,6 @@
 """What real daemons do with lines that they fail on or pass over, and with the advice.
 
-Run beside testbed.py. Arguments: which trials; all if there are none. docs/CHECKS.md has the outcome.
+Run beside testbed.py. Arguments: which trials; all if there are none. docs/reference/checks.md has the outcome.
 """
 import contextlib, os, re, shutil, signal, subprocess, sys, time
 from testbed import WORK, Cluster, wait_port

@@ -1,7 +1,7 @@
 //! Level: which level of GB/T 20988-2007 the figures of a design reach under a disaster.
 //!
 //! The standard asks for equipment, staff and drills, too; here are only its times. Those of levels
-//! 3 to 6 are from general knowledge (docs/MODELS.md, "sites").
+//! 3 to 6 are from general knowledge (docs/systems/site-failover.md).
 //!
 //! Here: the worst run of the worst service against the table.
 //! Never here: what is equipped.

@@ -11,7 +11,7 @@ use crate::engine::time::SimDuration;
 pub const HADOOP_3_3: Profile = Profile("hadoop-3.3");
 /// Stock values of Hadoop 3.4.1.
 pub const HADOOP_3_4: Profile = Profile("hadoop-3.4");
-/// The same without what it is known to do wrong, for searches (docs/FINDINGS.md).
+/// The same without what it is known to do wrong, for searches (docs/upstream-bugs/README.md).
 pub const HADOOP_3_4_MENDED: Profile = Profile("hadoop-3.4-mended");
 
 const fn ms(ms: u64) -> SimDuration {

@@ -28,7 +28,7 @@ pub struct DiskOptions {
 
 impl Default for DiskOptions {
     /// A data-centre SSD: 0.3 ms and an excess of 0.2 ms for a sync, 400 MB/s. An assumption: no
-    /// citable percentiles exist (docs/MODELS.md).
+    /// citable percentiles exist (docs/systems/README.md).
     fn default() -> DiskOptions {
         let us = SimDuration::from_micros;
         DiskOptions { sync: Latency::Excess { min: us(300), mean: us(200) }, bytes_s: 400_000_000 }

@@ -2,7 +2,7 @@
 //!
 //! Here: everything an operating system, a wire and a clock do to a process.
 //! Never here: a protocol's or a system's word, files, threads, wall clock, printing.
-//! Modelled on: docs/ARCHITECTURE.md, "engine".
+//! Modelled on: docs/architecture.md, "engine".
 
 pub mod cause;
 pub mod census;

@@ -3,7 +3,7 @@
 //! Here: what rests and what ends a rest, and how it comes back: late, but as if it had never
 //! rested.
 //! Never here: what a round or a ping does. Its process says that it left everything as it was.
-//! Modelled on: docs/ARCHITECTURE.md, "What rests".
+//! Modelled on: docs/engine.md.
 
 mod pings;
 mod rounds;

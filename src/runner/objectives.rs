@@ -295,7 +295,7 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
 }
 
 fn shown(measure: Measure, value: Option<u64>) -> String {
-    let Some(value) = value else { return "no final value before the run ended".to_owned() };
+    let Some(value) = value else { return "no value (the run ended first)".to_owned() };
     match measure {
         Measure::Rto
         | Measure::RtoFirst

@@ -1,6 +1,7 @@
 //! Format: every field that a scenario file may have.
 //!
-//! Here: one table per kind of table in the file; `docs/SCENARIOS.md` and the schema follow it.
+//! Here: one table per kind of table in the file; `docs/reference/scenarios.md` and the schema
+//! follow it.
 //! Never here: defaults that need a thought (they live with the reader of the field).
 //! Modelled on: Cargo.toml's manifest format.
 

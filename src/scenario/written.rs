@@ -2,7 +2,7 @@
 //!
 //! Here: the inverse of the plan's reader; the file of a finding.
 //! Never here: any other part of a scenario.
-//! Modelled on: docs/SCENARIOS.md, "fault".
+//! Modelled on: docs/reference/scenarios.md, "fault".
 
 use super::model::Finding;
 use super::spelling::Spelling;

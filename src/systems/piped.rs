@@ -2,7 +2,8 @@
 //!
 //! For each input the program is sent a line of JSON and answers with one: a list of what it wants
 //! done. It may look at nothing but its inputs, so a run repeats; a run that is forked starts the
-//! program again and tells it everything anew. docs/PIPE.md has all inputs and wishes.
+//! program again and tells it everything anew. docs/reference/pipe-protocol.md has all inputs and
+//! wishes.
 //!
 //! ```text
 //! > {"now_ms":5120,"input":"message","conn":"keeper","message":{"granted":{"token":3}}}

@@ -117,7 +117,8 @@ pub struct KeySection {
     pub family: &'static str,
     /// The releases whose stock values are known; the first unless someone says otherwise.
     pub profiles: &'static [Profile],
-    /// Releases, and under which profile each goes without its known faults (docs/FINDINGS.md).
+    /// Releases, and under which profile each goes without its known faults
+    /// (docs/upstream-bugs/README.md).
     pub mended: &'static [(Profile, Profile)],
     /// The rows.
     pub keys: &'static [&'static dyn Key],

@@ -24,7 +24,7 @@ fn ablations() -> impl Iterator<Item = &'static Ablation> {
 
 /// One mechanism, and what is left when it is dropped.
 struct Ablation {
-    /// Section and first cell of its row in docs/MODELS.md.
+    /// The system and the mechanism.
     of: &'static str,
     /// In words.
     dropped: &'static str,
@@ -62,37 +62,6 @@ impl Ablation {
     }
 }
 
-/// Mechanisms that the table does not drop, and why.
-const OTHERWISE: [(&str, &str); 27] = [
-    ("Engine: crash points", "a fault, no mechanism"),
-    ("Engine: overlapping faults", "faults, no mechanism"),
-    ("Engine: impaired paths", "faults, no mechanism"),
-    ("Engine: single messages that suffer", "a fault, no mechanism"),
-    ("Engine: names of hosts", "a fault, no mechanism"),
-    ("Engine: damaged files", "a fault, no mechanism"),
-    ("Engine: clocks", "drift and jumps are faults"),
-    ("Engine: devices", "its lock is dropped under \"ipc: server\""),
-    ("Engine: rest", "without it every case tells the same"),
-    ("zab: disk", "`each_rule_of_zab_is_needed`"),
-    ("zab: a server without files", "`a_server_that_lost_its_files_does_not_begin_anew`"),
-    ("zab: safety of 3.8.4 itself", "`each_rule_of_zab_is_needed`"),
-    ("zab: 3.9", "`each_rule_of_zab_is_needed`"),
-    ("zookeeper: spans of a server", "figures"),
-    ("zookeeper: `zk-write` audit", "a measure"),
-    ("zookeeper: keys read by nobody", "no mechanism"),
-    ("hdfs client: operations", "names"),
-    ("qjm: epochs and recovery", "`each_rule_of_the_quorum_journal_is_needed`"),
-    ("namenode: demotion", "its test compares whole clusters with measurements"),
-    ("namenode: Secondary", "under \"namenode: bootstrap, import, backup\""),
-    ("datanodes: incremental reports", "a span of time"),
-    ("datanodes: federation", "a topology"),
-    ("nfs: filer", "the row states an absence"),
-    ("raft: safety", "`the_search_finds_each_planted_mistake`"),
-    ("rdbms: commits", "under \"rdbms: replicas\""),
-    ("impala: clients", "the row states an absence"),
-    ("hms: calls", "names of statements"),
-];
-
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
@@ -101,59 +70,22 @@ fn is_case(test: &str) -> bool {
     test.starts_with("scenarios/")
 }
 
-/// Rows of the ledger that name a test: "section: mechanism", and the last cell.
-fn rows(ledger: &str) -> Vec<(String, &str)> {
-    let mut section = "";
-    let mut rows = Vec::new();
-    for line in ledger.lines() {
-        section = line.strip_prefix("## ").unwrap_or(section);
-        let cells: Vec<&str> = line.trim_matches('|').split(" | ").map(str::trim).collect();
-        let [first, .., last] = cells[..] else { continue };
-        let names_a_test =
-            last.split('`').any(|word| word.matches('_').count() > 2 || is_case(word));
-        if line.starts_with("| ") && cells.len() > 4 && names_a_test {
-            rows.push((format!("{section}: {first}"), last));
-        }
-    }
-    rows
-}
-
 #[test]
-fn the_ledger_says_what_happens_without_each_mechanism() {
-    let ledger = read(&root().join("docs/MODELS.md"));
-    for Ablation { of, dropped, test, .. } in ablations() {
-        let line = format!("| {of} | {dropped} | `{test}` |");
-        assert!(ledger.contains(&line), "docs/MODELS.md, \"Ablations\", lacks: {line}");
-    }
-}
-
-/// Whether table, sources and ledger still fit together.
-fn what_is_stale() -> Vec<String> {
-    let ledger = read(&root().join("docs/MODELS.md"));
-    let rows = rows(&ledger);
+fn every_mutation_has_one_site_and_an_existing_test() {
+    let sources = super::tidy::files(&["src", "tests"], "rs");
     let mut stale = Vec::new();
     for ablation in ablations() {
         let found = read(&root().join(ablation.file)).matches(&ablation.as_written()).count();
         if found != 1 {
-            stale.push(format!("{} has {found} times: {}", ablation.file, ablation.at));
+            stale.push(format!("{} has {found} matches of: {}", ablation.file, ablation.at));
         }
-        let row = rows.iter().find(|row| row.0 == ablation.of);
-        if !row.is_some_and(|row| row.1.contains(&format!("`{}`", ablation.test))) {
-            stale.push(format!("the row {} does not name {}", ablation.of, ablation.test));
-        }
-    }
-    for (row, _) in &rows {
-        let is_dropped = ablations().any(|ablation| ablation.of == row);
-        if !is_dropped && OTHERWISE.iter().all(|(otherwise, _)| otherwise != row) {
-            stale.push(format!("nothing drops {row}"));
+        let declaration = format!("fn {}(", ablation.test);
+        let is_declared = || sources.iter().any(|source| source.text.contains(&declaration));
+        if !root().join(ablation.test).is_file() && !is_declared() {
+            stale.push(format!("{}: no test {}", ablation.dropped, ablation.test));
         }
     }
-    stale
-}
-
-#[test]
-fn every_mechanism_of_the_ledger_can_still_be_dropped() {
-    assert_eq!(what_is_stale(), [""; 0]);
+    assert_eq!(stale, [""; 0]);
 }
 
 const IS_DROPPED: &str = "

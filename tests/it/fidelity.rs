@@ -1,8 +1,9 @@
 //! Fidelity: real clusters beside their simulation, in as many runs as a test may take.
 //!
 //! Here: every experiment of `tests/data/fidelity` against the scenario of its name.
-//! Never here: the full comparison, with its plots (docs/FIDELITY.md says how that is made).
-//! Modelled on: docs/FIDELITY.md.
+//! Never here: the full comparison, with its plots (docs/validation/README.md says how that is
+//! made).
+//! Modelled on: docs/validation/README.md.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -68,7 +69,8 @@ const GROUPS: [&[&str]; 17] = [
     &["db-moved-160ms", "db-moved-800ms", "db-power-loss"],
 ];
 
-/// Rows that disagree, and whose reason docs/FIDELITY.md or docs/fidelity/ states: an experiment,
+/// Rows that disagree, and whose reason docs/validation/README.md or docs/fidelity/ states: an
+/// experiment,
 /// and how they begin.
 const KNOWN: [(&str, &str); 5] = [
     ("db-moved-160ms", "hms-ddl, client 2"),

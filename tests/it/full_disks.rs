@@ -1,7 +1,7 @@
 //! Full disks: a ZooKeeper server whose sync has failed comes back without a hole in its log.
 //!
 //! Here: plans made of what searches have found, under the mended profile.
-//! Never here: what releases do (docs/FINDINGS.md).
+//! Never here: what releases do (docs/upstream-bugs/README.md).
 //! Modelled on: ZooKeeper's `FileTxnLog#commit`; Rebello and others, ATC'20, on failed fsyncs.
 
 use crate::runs::Case;

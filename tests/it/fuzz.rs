@@ -2,7 +2,7 @@
 //! again.
 //!
 //! Here: small searches over the scenarios of `scenarios/fuzz`.
-//! Never here: which plants are found how soon (docs/PROPERTIES.md).
+//! Never here: which plants are found how soon (docs/reference/injected-bugs.md).
 //! Modelled on: TigerBeetle's canary, a fuzzer that must fail.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -2,7 +2,7 @@
 //!
 //! Here: one plan under both profiles.
 //! Never here: plans as a search has stored them (`tests/findings`), historic bugs (`planted`).
-//! Modelled on: docs/FINDINGS.md.
+//! Modelled on: docs/upstream-bugs/README.md.
 
 use hadr::runner::Record;
 

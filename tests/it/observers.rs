@@ -76,7 +76,7 @@ fn a_client_that_always_syncs_reads_the_newest_state() {
     assert_eq!(violated(&record), [""; 0]);
 }
 
-/// docs/FINDINGS.md. Both followers are behind, and the promotion takes three seconds.
+/// docs/upstream-bugs/README.md. Both followers are behind, and the promotion takes three seconds.
 #[test]
 fn an_msync_in_a_promotion_misses_the_last_edits_unless_that_is_mended() {
     let found = ["hadoop-3.4", "hadoop-3.4-mended"].map(|profile| {

@@ -3,7 +3,7 @@
 //! Here: a plan of faults under which the honest model keeps a property and the planted one breaks
 //! it.
 //! Never here: a property's own test (that is `oracle`), plants at protocol level.
-//! Modelled on: docs/PROPERTIES.md; STYLE, mutation ledger.
+//! Modelled on: docs/reference/injected-bugs.md; STYLE, mutation ledger.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Sweeps: the knobs that docs/SCENARIOS.md turns move what they should, by as much as they should.
+//! Sweeps: the knobs that docs/reference/scenarios.md turns move what they should, by as much as
+//! they should.
 //!
 //! Here: `hadr sweep` as a user types it, and its `runs.csv` against the knob's own value.
 //! Never here: distributions (`sites`, `theory`).

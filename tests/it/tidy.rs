@@ -2,7 +2,7 @@
 
 mod homes;
 mod layers;
-mod ledger;
+mod links;
 mod names;
 mod properties;
 
@@ -11,10 +11,10 @@ use std::path::Path;
 const COLUMNS_MAX: usize = 100;
 
 /// A source file of ours.
-struct Source {
+pub(super) struct Source {
     /// From the root of the repository: `src/engine/time.rs`.
     path: String,
-    text: String,
+    pub(super) text: String,
 }
 
 impl Source {
@@ -53,7 +53,7 @@ fn collect(folder: &Path, ending: &str, found: &mut Vec<Source>) {
 }
 
 /// Files below these folders, in order of path.
-fn files(folders: &[&str], ending: &str) -> Vec<Source> {
+pub(super) fn files(folders: &[&str], ending: &str) -> Vec<Source> {
     let mut found = Vec::new();
     for folder in folders {
         collect(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), ending, &mut found);

@@ -2,7 +2,8 @@
 //!
 //! Here: the client library embedded in a process, and the accept side of a daemon.
 //! Never here: a system's word; retries above one connection (`clients::retry`).
-//! Modelled on: Hadoop 3.3.6 and 3.4.1 `ipc/Client.java`, `ipc/Server.java`; docs/MODELS.md, "ipc".
+//! Modelled on: Hadoop 3.3.6 and 3.4.1 `ipc/Client.java`, `ipc/Server.java`;
+//! docs/systems/hdfs-client.md.
 
 pub mod client;
 mod connection;

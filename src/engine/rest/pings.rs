@@ -2,7 +2,7 @@
 //!
 //! Here: how long it must have been calm, and how many pings are carried out late when it is over.
 //! Never here: what a ping leaves behind. Those who remember it look at the last few only.
-//! Modelled on: docs/ARCHITECTURE.md, "What rests".
+//! Modelled on: docs/engine.md.
 
 use super::said::Said;
 use crate::engine::core::Core;

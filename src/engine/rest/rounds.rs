@@ -2,7 +2,7 @@
 //!
 //! Here: when a round has become a habit, its rest, and how much of it is carried out late.
 //! Never here: which events end a rest (`rest`).
-//! Modelled on: docs/ARCHITECTURE.md, "What rests".
+//! Modelled on: docs/engine.md.
 
 use super::said::Said;
 use crate::engine::core::Core;

@@ -3,7 +3,7 @@
 //! Here: messages that were not sent keep their numbers, by which latencies are drawn, and count in
 //! the census.
 //! Never here: who rests, and how many periods long (`rounds`, `pings`).
-//! Modelled on: docs/ARCHITECTURE.md, "What rests".
+//! Modelled on: docs/engine.md.
 
 use crate::engine::census::Census;
 use crate::engine::process::Conn;

@@ -400,7 +400,7 @@ fn a_request_that_failed_with_its_session_does_not_end_the_controller() {
 }
 
 /// The lock vanishes while the connection is away: the watch says so, and the look that follows
-/// each reconnect (docs/FINDINGS.md).
+/// each reconnect (docs/upstream-bugs/README.md).
 #[test]
 fn who_hears_twice_that_the_lock_is_gone_asks_twice_and_meets_his_own() {
     let gone = [

@@ -11,7 +11,7 @@ pub struct Rules {
     /// Whether whoever is in the election stays as he is when told to join.
     pub joins_once: bool,
     /// Whether nobody asks for the lock a second time before he has heard of the first. No release
-    /// does so yet (docs/FINDINGS.md).
+    /// does so yet (docs/upstream-bugs/README.md).
     pub asks_once: bool,
     /// Whether a controller whose node was never healthy stays out of the election.
     pub joins_with_data: bool,

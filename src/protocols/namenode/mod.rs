@@ -3,7 +3,7 @@
 //! Here: namespace, blocks, leases, edit log, journal set, retry cache, safe mode, tailing,
 //! checkpoints, transitions.
 //! Never here: sockets, locks, timers, dice; how edits reach a journal.
-//! Modelled on: Hadoop `namenode` (3.4.1) — fidelity notes in docs/MODELS.md, "namenode".
+//! Modelled on: Hadoop `namenode` (3.4.1) — fidelity notes in docs/systems/hdfs-namenode.md.
 
 pub mod blocks;
 pub mod bugs;

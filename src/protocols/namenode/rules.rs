@@ -61,16 +61,16 @@ pub struct Rules {
     pub renews_leases: bool,
     /// Whether an answer waits until all that it may show is durable. Upstream's does not:
     /// `logSync` waits for the call's own edits, and a repeated `mkdirs` has none
-    /// (docs/FINDINGS.md).
+    /// (docs/upstream-bugs/README.md).
     pub shows_durable_only: bool,
     /// Whether an image holds the retry cache. Upstream's does not: what a client repeats after a
-    /// checkpoint and a restart is carried out again (docs/FINDINGS.md).
+    /// checkpoint and a restart is carried out again (docs/upstream-bugs/README.md).
     pub image_keeps_calls: bool,
     /// Whether a promotion fails that no quorum tells what there is to read. Upstream goes on as if
     /// that were nothing (`JournalSet#selectInputStreams`).
     pub reads_or_fails: bool,
     /// Whether `msync` waits for the namesystem lock. Upstream's does not: in a promotion it tells
-    /// a state from before the last edits (docs/FINDINGS.md).
+    /// a state from before the last edits (docs/upstream-bugs/README.md).
     pub msync_takes_lock: bool,
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Here: promises, the open segment, the guards of a write, the order in which the disk is asked.
 //! Never here: sockets, the monitor around it, dice, clocks, names of NameNodes, faults.
-//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/MODELS.md, "qjm".
+//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/systems/hdfs-journal.md.
 //! Left out: upgrade and rollback of the storage layout; Java `assert` (off in production).
 
 use std::sync::Arc;

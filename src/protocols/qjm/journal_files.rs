@@ -2,7 +2,7 @@
 //!
 //! Here: what readers are offered, what the syncer may add, what a purge or a format takes away.
 //! Never here: epochs, batches, recovery.
-//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/MODELS.md, "qjm".
+//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/systems/hdfs-journal.md.
 
 use super::journal::{Ask, Journal, Waiting, answer, refuse};
 use super::segments::LogFile;

@@ -2,7 +2,7 @@
 //!
 //! Here: newEpoch, prepareRecovery and acceptRecovery, with its one point of commitment.
 //! Never here: which copy wins (the writer decides), the transfer itself.
-//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/MODELS.md, "qjm".
+//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/systems/hdfs-journal.md.
 
 use super::journal::{Accepted, Ask, Journal, Waiting, answer, refuse};
 use super::segments::LogFile;

@@ -107,7 +107,7 @@ impl JournalRules {
         cache_ends_with_log: false,   // `Journal#getJournaledEdits`
     };
 
-    /// Without what 3.4.1 is known to do wrong (docs/FINDINGS.md).
+    /// Without what 3.4.1 is known to do wrong (docs/upstream-bugs/README.md).
     pub const fn mended(self) -> JournalRules {
         JournalRules {
             serves_durable_only: true,

@@ -2,7 +2,7 @@
 //!
 //! Here: the words of the protocol; the journal (server) and the quorum writer (client) below.
 //! Never here: sockets, locks, dice, clocks, what an edit means.
-//! Modelled on: Hadoop `qjournal` (3.4.1, 3.3.6) — fidelity notes in docs/MODELS.md, "qjm".
+//! Modelled on: Hadoop `qjournal` (3.4.1, 3.3.6) — fidelity notes in docs/systems/hdfs-journal.md.
 
 use std::sync::Arc;
 

@@ -41,7 +41,7 @@ impl ReaderRules {
         minds_later: false,
     };
 
-    /// Without what 3.4.1 is known to do wrong (docs/FINDINGS.md).
+    /// Without what 3.4.1 is known to do wrong (docs/upstream-bugs/README.md).
     #[must_use]
     pub const fn mended(self) -> ReaderRules {
         ReaderRules { compares_edits: true, minds_first: true, minds_later: true, ..self }
@@ -407,7 +407,8 @@ mod tests {
         assert_eq!([ReaderRules::HONEST, ReaderRules::HONEST.mended()].map(found), [1, 0]);
     }
 
-    /// docs/FINDINGS.md: journal 0 has missed the recovery that ended the first segment at 3.
+    /// docs/upstream-bugs/README.md: journal 0 has missed the recovery that ended the first segment
+    /// at 3.
     #[test]
     fn the_dropped_end_of_an_old_segment_is_read_first_but_in_the_mended_profile() {
         let open = |start, end, committed| Manifest {
@@ -426,7 +427,7 @@ mod tests {
         assert_eq!(first(open(1, 4, 4), open(4, 4, 3)), [Some(1), None]);
     }
 
-    /// docs/FINDINGS.md: the first two hold other edits at the third place.
+    /// docs/upstream-bugs/README.md: the first two hold other edits at the third place.
     #[test]
     fn what_is_durable_is_counted_and_in_the_mended_profile_compared() {
         let held = [vec![1, 2, 3], vec![1, 2, 9]];

@@ -3,8 +3,8 @@
 //! Here: elections with a trial before them, loyalty to a leader that was just heard, replication,
 //! changes of the group one server at a time, replicas that begin as a copy.
 //! Never here: tablets, connections, disks, dice.
-//! Modelled on: Ongaro, Ousterhout, ATC 2014; Kudu `src/kudu/consensus` (22028a2); docs/MODELS.md,
-//! "raft".
+//! Modelled on: Ongaro, Ousterhout, ATC 2014; Kudu `src/kudu/consensus` (22028a2);
+//! docs/systems/kudu.md.
 
 mod changes;
 mod election;

@@ -3,7 +3,8 @@
 //! Here: `peer` (a server through its roles) over `election`, `leader`, `learner`; beside it the
 //! election port's `connections`.
 //! Never here: sockets, dice, clocks, sessions, the tree; all of them are the process's.
-//! Modelled on: ZooKeeper 3.8.4 `server/quorum`; fidelity notes in docs/MODELS.md, "zab".
+//! Modelled on: ZooKeeper 3.8.4 `server/quorum`; fidelity notes in
+//! docs/systems/zookeeper-quorum.md.
 
 pub mod auth;
 pub mod bugs;

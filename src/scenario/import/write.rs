@@ -2,7 +2,7 @@
 //!
 //! Here: TOML with a comment behind each value that says which line it came from.
 //! Never here: what a value means.
-//! Modelled on: docs/SCENARIOS.md.
+//! Modelled on: docs/reference/scenarios.md.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;

@@ -3,7 +3,7 @@
 //! Here: threads and probes, their operations as facts, the audit.
 //! Never here: time-outs and retries (`clients`); whether a result is good (`measure`).
 //! Modelled on: Hadoop `hdfs/DFSClient.java`, `NameNodeProxiesClient.java`; the calibration's
-//! workload. Fidelity notes in docs/MODELS.md, "hdfs client".
+//! workload. Fidelity notes in docs/systems/hdfs-client.md.
 
 mod shared;
 

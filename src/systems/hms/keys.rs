@@ -10,7 +10,8 @@ use crate::engine::time::SimDuration;
 
 /// Stock values of Hive 4.0.1.
 pub const HIVE_4_0: Profile = Profile("hive-4.0");
-/// The same, but no session keeps a dead connection (docs/FINDINGS.md); there is no such release.
+/// The same, but no session keeps a dead connection (docs/upstream-bugs/README.md); there is no
+/// such release.
 pub const HIVE_4_0_MENDED: Profile = Profile("hive-4.0-mended");
 
 const fn s(s: u64) -> SimDuration {

@@ -3,7 +3,7 @@
 //! Here: the processes, their files, the measuring client, the rows.
 //! Never here: how replicas agree (`protocols::raft`), how a client finds a leader
 //! (`clients::kudu`).
-//! Modelled on: Kudu 1.18 (22028a2); docs/MODELS.md, "kudu".
+//! Modelled on: Kudu 1.18 (22028a2); docs/systems/kudu.md.
 
 pub mod api;
 mod backup;

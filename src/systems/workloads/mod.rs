@@ -2,7 +2,7 @@
 //!
 //! Here: the processes, the little that they say to each other, the `System` value.
 //! Never here: a model of any real system.
-//! Modelled on: docs/PERFORMANCE.md, W1 to W3.
+//! Modelled on: docs/performance.md, W1 to W3.
 
 pub mod heartbeats;
 pub mod phold;

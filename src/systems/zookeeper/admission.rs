@@ -27,7 +27,7 @@ pub(super) fn seat<'a>(placed: &'a Placed, all: &'a Population) -> Result<&'a Pl
         last.is_some_and(|last| last.process == member.process)
     };
     member.filter(is_last).ok_or_else(|| {
-        let key = SERVER_POSES_AS.name;
+        let key = "hadr.server.impersonates";
         format!("{key} must name the last server of another group, not {name}")
     })
 }

@@ -2,7 +2,7 @@
 //!
 //! Here: the processes, their interfaces, keys, services and role selectors.
 //! Never here: a verdict, a measure, a word about faults.
-//! Modelled on: ZooKeeper 3.8.4; fidelity notes in docs/MODELS.md, "zookeeper".
+//! Modelled on: ZooKeeper 3.8.4; fidelity notes in docs/systems/zookeeper-sessions.md.
 
 pub mod admin;
 mod admission;

@@ -1,6 +1,6 @@
 //! Of the stack: what is dropped of databases, Hive, Impala, Kudu, sites, and who misses it.
 //!
-//! Here: one row an ablation, in the order of docs/MODELS.md.
+//! Here: one row an ablation.
 //! Never here: rules that are values already; the protocols' own tests break those.
 //! Modelled on: schemata of mutants: all of them in one build, one at a time.
 

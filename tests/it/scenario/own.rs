@@ -2,7 +2,7 @@
 //!
 //! Here: suffixes of another cluster, overruled sections, lines between cities.
 //! Never here: how files are read one over the other (`scenario::source`).
-//! Modelled on: docs/SCENARIOS.md, "Including and setting".
+//! Modelled on: docs/reference/scenarios.md, "Including and setting".
 
 use hadr::scenario::{Document, Scenario, Vocabulary, load};
 use hadr::systems::Registry;

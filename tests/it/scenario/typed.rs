@@ -2,7 +2,7 @@
 //!
 //! Here: counts, placement, settings, faults, disasters.
 //! Never here: complaints.
-//! Modelled on: docs/SCENARIOS.md, statement by statement.
+//! Modelled on: docs/reference/scenarios.md, statement by statement.
 
 use hadr::engine::time::SimDuration;
 use hadr::faults::{Direction, End, Group, Kind, Trigger};

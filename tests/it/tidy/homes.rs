@@ -1,6 +1,6 @@
 //! Homes: each dependency is named in one place of the code.
 //!
-//! Here: that place, and that docs/ARCHITECTURE.md says in a line why the dependency is there.
+//! Here: that place, and that docs/architecture.md says in a line why the dependency is there.
 //! Never here: versions (Cargo.toml).
 //! Modelled on: DESIGN, Dependencies.
 
@@ -15,6 +15,7 @@ const HOMES: &[(&str, &[&str])] = &[
     ("clap_mangen", &["cli::docs"]),
     ("csv", &["report::runs_csv"]),
     ("ctrlc", &["cli::campaign"]),
+    ("include_dir", &["cli::builtin"]),
     ("indicatif", &["cli::campaign"]),
     ("libm", &["engine::floats"]),
     ("mimalloc", &["main"]),
@@ -96,11 +97,11 @@ fn each_dependency_has_one_home() {
 
 #[test]
 fn each_dependency_is_justified_in_a_line() {
-    let text = file("docs/ARCHITECTURE.md");
+    let text = file("docs/architecture.md");
     let mut wrong = Vec::new();
     for name in dependencies("dependencies").into_iter().chain(dependencies("dev-dependencies")) {
         if !text.lines().any(|line| line.starts_with("| ") && line.contains(&format!("`{name}`"))) {
-            wrong.push(format!("docs/ARCHITECTURE.md does not say why {name} is there"));
+            wrong.push(format!("docs/architecture.md does not say why {name} is there"));
         }
     }
     nothing_wrong(&wrong);

@@ -1,6 +1,6 @@
 //! Layers: who may know whom.
 //!
-//! Here: the table of docs/ARCHITECTURE.md as a test over `crate::` and `super::` paths, and that
+//! Here: the table of docs/architecture.md as a test over `crate::` and `super::` paths, and that
 //! no system leads back to itself.
 //! Never here: what a layer does.
 //! Modelled on: rust-analyzer's invariants between crates.
@@ -224,11 +224,11 @@ fn every_module_names_only_what_its_row_of_the_table_lists() {
 
 #[test]
 fn the_table_stands_in_the_documentation() {
-    let text = file("docs/ARCHITECTURE.md");
+    let text = file("docs/architecture.md");
     let cell = |name: &str| format!("`{}`", name.trim_end_matches("::*"));
     for (layer, allowed) in LAYERS {
         let line = text.lines().find(|line| line.starts_with(&format!("| {} |", cell(layer))));
-        let line = line.unwrap_or_else(|| panic!("docs/ARCHITECTURE.md has no row of {layer}"));
+        let line = line.unwrap_or_else(|| panic!("docs/architecture.md has no row of {layer}"));
         for name in *allowed {
             let word = name.split("::EXPORT").next().unwrap_or_default();
             let known = line.contains(word.trim_start_matches('*').trim_start_matches("::"));

@@ -3,8 +3,8 @@
 //! Here: what edits say of blocks, what DataNodes report, where copies go, which are made and which
 //! removed.
 //! Never here: how a NameNode hears of it, how data travel.
-//! Modelled on: Hadoop `server/blockmanagement` (3.4.1) — fidelity notes in docs/MODELS.md,
-//! "datanodes".
+//! Modelled on: Hadoop `server/blockmanagement` (3.4.1) — fidelity notes in
+//! docs/systems/hdfs-datanode.md.
 //! Left out: erasure coding, storage types and policies, decommissioning, the balancer.
 
 pub mod bugs;

@@ -147,7 +147,7 @@ fn edits_that_a_recovery_dropped_are_served_from_memory_unless_that_is_mended() 
     assert_eq!(served(mended, |stage| assert_eq!(stage.finalize(1, 1, 6), YES)), Ok(last_two));
 }
 
-/// docs/FINDINGS.md: the syncer fetches a segment of which half is there.
+/// docs/upstream-bugs/README.md: the syncer fetches a segment of which half is there.
 #[test]
 fn two_files_at_one_start_stop_every_look_up_until_the_purge() {
     let mut stage = Stage::writing(1, 2);

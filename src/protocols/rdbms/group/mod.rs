@@ -8,7 +8,7 @@
 //! Never here: sockets, disks, certification (with one primary nothing conflicts).
 //! Modelled on: MySQL 8.4 `libmysqlgcs/…/xcom` (a Paxos), `gcs_xcom_control_interface.cc`,
 //! `primary_election_invocation_handler.cc`. The log is one of multi-Paxos, where XCom has slots of
-//! each member's own: docs/MODELS.md.
+//! each member's own: docs/systems/README.md.
 
 pub mod detector;
 #[cfg(test)]

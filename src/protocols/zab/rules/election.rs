@@ -56,7 +56,7 @@ impl ElectionRules {
     };
 
     /// Without the election in which the best vote is not repeated, and without the server that a
-    /// lost change of the voters keeps outside (docs/FINDINGS.md).
+    /// lost change of the voters keeps outside (docs/upstream-bugs/README.md).
     pub const MENDED: ElectionRules =
         ElectionRules { answers_worse: true, joins_by_next: false, ..ElectionRules::UPSTREAM };
 }

@@ -56,7 +56,7 @@ impl LeadingRules {
     };
 
     /// Without the server that stays outside for ever, and without the write that is counted on a
-    /// disk that has dropped it (docs/FINDINGS.md).
+    /// disk that has dropped it (docs/upstream-bugs/README.md).
     pub const MENDED: LeadingRules =
         LeadingRules { minds_promises: true, recounts: true, ..LeadingRules::UPSTREAM };
 }

@@ -2,7 +2,7 @@
 //!
 //! Here: what a release decides, room by room.
 //! Never here: state, messages, timers.
-//! Modelled on: ZooKeeper 3.8.4 and 3.9.4 `server/quorum`; docs/MODELS.md, "zab".
+//! Modelled on: ZooKeeper 3.8.4 and 3.9.4 `server/quorum`; docs/systems/zookeeper-quorum.md.
 
 mod disk;
 mod election;
@@ -47,7 +47,7 @@ impl Rules {
     };
 
     /// As in 3.9.4: history durable, then the epoch, then the acknowledgement. Where that release
-    /// is known to go wrong still, the change that was proposed for it (docs/MODELS.md).
+    /// is known to go wrong still, the change that was proposed for it (docs/systems/README.md).
     pub const V3_9: Rules = Rules {
         election: ElectionRules::MENDED,
         leading: LeadingRules::MENDED,

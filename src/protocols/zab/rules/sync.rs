@@ -99,7 +99,7 @@ impl SyncRules {
     };
 
     /// What is committed first, then the epoch, then the acknowledgement. Unlike in 3.9.4, a
-    /// configuration is activated if and only if it has committed (docs/FINDINGS.md).
+    /// configuration is activated if and only if it has committed (docs/upstream-bugs/README.md).
     pub const V3_9: SyncRules = SyncRules {
         at_new_leader: &[
             NewLeaderStep::Log(Part::Committed),

@@ -158,7 +158,7 @@ fn who_looks_minds_the_next_configuration_and_takes_over_a_later_one() {
     assert!(elects_3(&mut stage, &[4]));
 }
 
-/// docs/FINDINGS.md: 1 and 3 are a quorum, and have never heard of the change.
+/// docs/upstream-bugs/README.md: 1 and 3 are a quorum, and have never heard of the change.
 #[test]
 fn a_lost_change_keeps_a_server_of_3_8_4_outside() {
     let follows = |rules| {
@@ -173,7 +173,7 @@ fn a_lost_change_keeps_a_server_of_3_8_4_outside() {
     assert!(!follows(Rules::V3_8_4) && follows(Rules::V3_9));
 }
 
-/// docs/FINDINGS.md: what is left of ZOOKEEPER-2172.
+/// docs/upstream-bugs/README.md: what is left of ZOOKEEPER-2172.
 #[test]
 fn a_sync_of_3_8_4_activates_only_the_first_of_its_proposals() {
     let after = |rules, others| {
@@ -192,7 +192,7 @@ fn a_sync_of_3_8_4_activates_only_the_first_of_its_proposals() {
     assert_eq!([after(old, 0), after(old, 1), after(mended, 1)], [0b1111, 0b111, 0b1111]);
 }
 
-/// docs/FINDINGS.md: UPTODATE activates whatever NEWLEADER has named.
+/// docs/upstream-bugs/README.md: UPTODATE activates whatever NEWLEADER has named.
 #[test]
 fn newleader_of_3_8_4_names_a_configuration_that_has_not_committed() {
     let named = |rules| {

@@ -2,8 +2,8 @@
 //!
 //! Here: one life of a DataNode, and the way of an input to the part that waits for it.
 //! Never here: where copies belong (the NameNode), a writer's repetitions.
-//! Modelled on: Hadoop `DataNode`, `BlockPoolManager` (3.4.1) — fidelity notes in docs/MODELS.md,
-//! "datanodes".
+//! Modelled on: Hadoop `DataNode`, `BlockPoolManager` (3.4.1) — fidelity notes in
+//! docs/systems/hdfs-datanode.md.
 //! Left out: work of its own, volumes, the block and directory scanners, `du`.
 
 mod actor;

@@ -3,7 +3,7 @@
 //! Here: file names, records, the reading of `Stored`.
 //! Never here: when something is written (`protocols::qjm::journal` decides).
 //! Modelled on: Hadoop `qjournal/server/JNStorage.java`, `PersistentLongFile`,
-//! `BestEffortLongFile` (3.4.1); docs/MODELS.md, "journalnode".
+//! `BestEffortLongFile` (3.4.1); docs/systems/hdfs-journal.md.
 //! Left out: an empty file in progress leaves no trace.
 
 use crate::engine::ctx::Ctx;

@@ -3,7 +3,7 @@
 //! Here: handlers, monitors, the HTTP side and the syncer around `protocols::qjm::journal`.
 //! Never here: guards and decisions, a writer's side, a word about faults.
 //! Modelled on: Hadoop `qjournal/server/JournalNode.java`, `JournalNodeRpcServer.java` (3.4.1);
-//! docs/MODELS.md, "journalnode".
+//! docs/systems/hdfs-journal.md.
 //! Left out: metrics, upgrade and rollback, access control.
 
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 //! Here: its journals and peers, every key it reads, and the spans of its own work.
 //! Never here: state.
 //! Modelled on: Hadoop `JournalNode`, `DFSConfigKeys`; spans without a citable figure are
-//! assumptions and stand so in docs/MODELS.md, "journalnode".
+//! assumptions and stand so in docs/systems/hdfs-journal.md.
 
 use crate::clients::hadoop_ipc::{CallPolicy, listen_backlog};
 use crate::clients::hadoop_ipc_keys::IPC_MAXIMUM_DATA_LENGTH;

@@ -3,7 +3,7 @@
 //! Here: the spans that no upstream key or constant gives, as settings of our own.
 //! Never here: upstream's keys (`keys::namenode`).
 //! Modelled on: hdfs-ha.md 13.0 (promotion phases of 48 real runs), the unloaded end; rates without
-//! a citable figure are assumptions and stand so in docs/MODELS.md, "namenode".
+//! a citable figure are assumptions and stand so in docs/systems/hdfs-namenode.md.
 
 use crate::engine::config::key_table;
 use crate::engine::time::SimDuration;

@@ -3,7 +3,7 @@
 //! Here: the state of one NameNode and the way of an input to the thread that waits for it.
 //! Never here: decisions (`protocols::namenode`), how the shared journal works.
 //! Modelled on: Hadoop `NameNode`, `NameNodeRpcServer`, `FSNamesystem`, `FSImage` (3.4.1, 3.3.6) —
-//! fidelity notes in docs/MODELS.md, "namenode".
+//! fidelity notes in docs/systems/hdfs-namenode.md.
 
 mod alignment;
 mod blocks;

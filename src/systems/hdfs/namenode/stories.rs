@@ -547,7 +547,8 @@ fn the_same_story_twice_is_the_same_story() {
     assert_eq!(digests[0], digests[1]);
 }
 
-/// The journals are silent; a client repeats its deletion over a new connection. docs/FINDINGS.md
+/// The journals are silent; a client repeats its deletion over a new connection.
+/// docs/upstream-bugs/README.md
 #[test]
 fn a_repeated_call_waits_for_the_first_ones_edit_where_the_profile_says_so() {
     let heard = |profile| {

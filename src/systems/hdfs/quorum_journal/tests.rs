@@ -381,7 +381,7 @@ fn recovery_commits_what_never_reached_a_quorum() {
 }
 
 /// A kill leaves an edit in memory alone, a recovery takes it for part of the log, and the power
-/// fails. docs/FINDINGS.md
+/// fails. docs/upstream-bugs/README.md
 #[test]
 fn what_a_recovery_found_in_memory_is_synced_where_the_profile_says_so() {
     let found = |profile| {

@@ -2,8 +2,8 @@
 //!
 //! Here: its state, its two locks, and which room takes which input.
 //! Never here: decisions (`protocols::elector`), time-outs of libraries (`clients`).
-//! Modelled on: Hadoop 3.4.1 `ZKFailoverController`, `DFSZKFailoverController`; docs/MODELS.md,
-//! "zkfc". Locks in the original's order: the elector's, then the controller's.
+//! Modelled on: Hadoop 3.4.1 `ZKFailoverController`, `DFSZKFailoverController`;
+//! docs/systems/hdfs-zkfc.md. Locks in the original's order: the elector's, then the controller's.
 
 mod ballots;
 mod callbacks;
