@@ -1,11 +1,12 @@
-//! 5. A bulk transfer is cut half way and resumes.
+//! Example 5: a network partition interrupts a bulk transfer, which then resumes.
 //!
 //! ```text
-//!   sender ══ 1 GB at 100 MB/s ══► receiver     cut from 5 s to 12 s: done at 17 s, not at 10 s
+//!   sender ══ 1 GB at 100 MB/s ══► receiver
+//!   partitioned from 5 s to 12 s, so the transfer ends at 17 s instead of 10 s
 //! ```
 //!
-//! Shows: flows, cuts and heals from outside the world.
-#![expect(clippy::wildcard_enum_match_arm, reason = "an example shows what it is about")]
+//! Demonstrates flows, and how to create and heal a partition through `World`.
+#![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
 use hadr::engine::id::ProcessId;
 use hadr::engine::net::LinkClasses;
@@ -39,7 +40,7 @@ impl Process for Sender {
     }
 }
 
-/// What the sender was told, and when.
+/// Returns the sender's progress notifications with their timestamps.
 pub(crate) fn run() -> Vec<(SimTime, &'static str)> {
     let mut world = World::new(7, LinkClasses::default());
     let site = world.add_site("lab");
@@ -61,7 +62,7 @@ pub(crate) fn run() -> Vec<(SimTime, &'static str)> {
     notes.map(|stamped| (stamped.at, told(stamped.note.fields[0]).unwrap_or("?"))).collect()
 }
 
-#[expect(clippy::print_stdout, reason = "an example prints")]
+#[expect(clippy::print_stdout, reason = "the example prints its result")]
 fn main() {
     for (at, told) in run() {
         println!("{at:>14} s  {told}");

@@ -1,11 +1,11 @@
-//! 3. A world is forked at a mark, and both futures replay from their lineage.
+//! Example 3: fork a simulation at a tracepoint, and reproduce a fork from its branch number.
 //!
 //! ```text
 //!   0 ──walk──► mark "walker/tenth-step" ──┬── branch 1 ──►
 //!                                          └── branch 2 ──►
 //! ```
 //!
-//! Shows: addressed draws, triggers on marks, `fork`, digests.
+//! Demonstrates indexed random samples, triggers on tracepoints (`Mark`), `fork` and digests.
 
 use hadr::engine::digest::Digest;
 use hadr::engine::net::LinkClasses;
@@ -28,7 +28,7 @@ struct Walker {
 impl Process for Walker {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if matches!(input, Input::Timer(_)) {
-            // Addressed by its number: no other draw can move this one.
+            // The sample is indexed by step number, so other random samples cannot affect it.
             self.place += below(ctx.dice(STEP, self.steps).first(), 6);
             self.steps += 1;
             ctx.note(Note { kind: 99, fields: [self.place, 0, 0, 0, 0] });
@@ -59,15 +59,17 @@ fn finish(mut world: World) -> Digest {
     world.history_digest()
 }
 
-/// The history digests of: no fork, branch 1, branch 2, branch 1 forked from a second run.
+/// Returns the history digests of the unforked run, branch 1, branch 2 and a repeat of branch 1.
 pub(crate) fn run() -> [Digest; 4] {
     let world = at_the_mark();
     let again = at_the_mark().fork(1);
     [finish(world.clone()), finish(world.fork(1)), finish(world.fork(2)), finish(again)]
 }
 
-#[expect(clippy::print_stdout, reason = "an example prints")]
+#[expect(clippy::print_stdout, reason = "the example prints its result")]
 fn main() {
     let [straight, one, two, again] = run();
-    println!("not forked {straight}\nbranch 1   {one}\nbranch 2   {two}\nbranch 1   {again} again");
+    println!(
+        "not forked {straight}\nbranch 1   {one}\nbranch 2   {two}\nbranch 1   {again} (rerun)"
+    );
 }

@@ -1,12 +1,14 @@
-//! 2. A client backs off, finds a gate that opened meanwhile, and the phases say so.
+//! Example 2: split a delay into server start-up and client back-off.
 //!
 //! ```text
-//!   client ──may I?──► server    ready (gate opens) at 5 s
-//!     0 s no, 1 s no, 3 s no, 7 s yes: 5 s were the server's, 2 s the client's own back-off
+//!   client ──request──► server    ready (gate opens) at 5 s
+//!   rejected at 0 s, 1 s and 3 s; accepted at 7 s: 5 s of start-up, 2 s of client back-off
 //! ```
 //!
-//! Shows: timers, gates, marks that end a phase, the walk that leaves a blind wait at its gate.
-#![expect(clippy::wildcard_enum_match_arm, reason = "an example shows what it is about")]
+//! Demonstrates timers, gates and tracepoints that end a phase. A gate is a condition that another
+//! process polls for. The critical path attributes the time before the gate opens to the server,
+//! and the remaining time to the client.
+#![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
 use hadr::engine::cause::What;
 use hadr::engine::id::{EventId, ProcessId};
@@ -21,7 +23,7 @@ pub(crate) struct MayI;
 
 impl Interface for MayI {
     const NAME: &'static str = "MayI";
-    type Message = Option<bool>; // a question, or its answer
+    type Message = Option<bool>; // `None` is a request, `Some` a response
     fn kind(message: &Option<bool>) -> &'static str {
         match message {
             None => "ask",
@@ -98,7 +100,7 @@ impl Process for Client {
     }
 }
 
-/// The phases from the start to the yes, and the name of the wait in the last one.
+/// Returns the phases up to the first accepted request, and the name of the last phase's timer.
 pub(crate) fn run() -> (Vec<(&'static str, SimDuration)>, &'static str) {
     let mut world = World::new(7, LinkClasses::default());
     let site = world.add_site("lab");
@@ -123,11 +125,11 @@ pub(crate) fn run() -> (Vec<(&'static str, SimDuration)>, &'static str) {
     (phases.iter().map(|phase| (phase.name, phase.span)).collect(), name)
 }
 
-#[expect(clippy::print_stdout, reason = "an example prints")]
+#[expect(clippy::print_stdout, reason = "the example prints its result")]
 fn main() {
     let (phases, wait) = run();
     for (name, span) in phases {
         println!("{span:>12} s  {name}");
     }
-    println!("the last one was a {wait} after the gate had opened");
+    println!("the last phase was spent in {wait} after the server became ready");
 }

@@ -1,4 +1,4 @@
-//! 1. Two clients contend for a lock, and the critical path names it.
+//! Example 1: two clients contend for a lock, which appears on the critical path.
 //!
 //! ```text
 //!   scanner ──scan (2 s under the lock)──┐
@@ -6,8 +6,9 @@
 //!   reader  ──get (after 0.1 s)──────────┘
 //! ```
 //!
-//! Shows: a process, an interface, a lock (`acquire → grant → work → release`), causes.
-#![expect(clippy::wildcard_enum_match_arm, reason = "an example shows what it is about")]
+//! Demonstrates a process, an interface, a lock (`acquire → grant → work → release`) and causal
+//! tracing.
+#![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
 use hadr::engine::cause::What;
 use hadr::engine::id::{EventId, ProcessId};
@@ -18,7 +19,7 @@ use hadr::engine::{
     SimDuration, SimTime, Tag, World,
 };
 
-/// What a store is asked, and what it says.
+/// The store's RPC interface.
 pub(crate) struct StoreRpc;
 
 #[derive(Clone)]
@@ -43,7 +44,7 @@ impl Interface for StoreRpc {
 
 const PORT: Port = Port(7_000);
 
-/// Serves one call at a time: whoever holds the lock works, the others wait in line.
+/// Serves one call at a time. Other calls queue for the lock.
 #[derive(Clone, Default)]
 pub(crate) struct Store {
     lock: Option<Resource>,
@@ -68,7 +69,7 @@ impl Process for Store {
             Input::Granted(Tag { arg, .. }) => {
                 let call = usize::try_from(arg).ok().and_then(|at| self.calls.get(at));
                 if let (Some((conn, takes)), Some(lock)) = (call, self.lock) {
-                    ctx.work(*takes); // what follows happens when the work is done
+                    ctx.work(*takes); // delays the following effects by this duration
                     ctx.send::<StoreRpc>(*conn, StoreMessage::Done);
                     ctx.release(lock);
                 }
@@ -78,7 +79,7 @@ impl Process for Store {
     }
 }
 
-/// Calls once, after a while, and notes when it was answered.
+/// Sends one call after a delay, and records an event when the response arrives.
 #[derive(Clone)]
 pub(crate) struct Caller {
     pub(crate) store: ProcessId,
@@ -109,7 +110,7 @@ impl Process for Caller {
     }
 }
 
-/// Where the reader's time went: a label and a span for each stretch of its critical path.
+/// Returns the label and duration of each segment of the reader's critical path.
 pub(crate) fn run() -> Vec<(String, SimDuration)> {
     let mut world = World::new(7, LinkClasses::default());
     let site = world.add_site("lab");
@@ -134,14 +135,14 @@ pub(crate) fn run() -> Vec<(String, SimDuration)> {
             format!("waited {waited} s for the {}", world.resource_name(process, resource))
         }
         What::Worked => format!("{} worked", world.process_name(process)),
-        What::Message { kind, .. } => format!("{} got {kind}", world.process_name(process)),
-        _ => format!("{} went on", world.process_name(process)),
+        What::Message { kind, .. } => format!("{} received {kind}", world.process_name(process)),
+        _ => format!("{} continued", world.process_name(process)),
     };
     let stretches = path.stretches.iter();
     stretches.map(|part| (label(part.process, part.what), part.span())).collect()
 }
 
-#[expect(clippy::print_stdout, reason = "an example prints")]
+#[expect(clippy::print_stdout, reason = "the example prints its result")]
 fn main() {
     for (label, span) in run() {
         println!("{span:>12} s  {label}");

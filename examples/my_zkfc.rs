@@ -1,14 +1,15 @@
-//! 7. Your own failover controller in the place of the ZKFC, before real NameNodes.
+//! Example 7: replace the ZKFC with a custom failover controller for the built-in NameNodes.
 //!
 //! ```text
-//!   each second:  whose is the lock? ──► what is my NameNode? ──► whatever is wrong is put right
+//!   every second: read the lock owner ──► read the local NameNode's state ──► reconcile
 //! ```
 //!
-//! Shows: libraries that come with hadr (Hadoop IPC, ZooKeeper's client) inside a process of one's
-//! own, `[topology.replace]`, and a search for the faults that break it:
-//! `cargo run --release --example my_zkfc -- fuzz examples/my_zkfc.toml --plant not-my-lock`.
-//! Source: the reconcile loop of Kubernetes' controllers; a lock as `ActiveStandbyElector` has it.
-#![expect(clippy::wildcard_enum_match_arm, reason = "an example shows what it is about")]
+//! Demonstrates hadr's Hadoop IPC and ZooKeeper client libraries in a custom process,
+//! `[topology.replace]`, and fuzzing for an injected bug:
+//! `cargo run --release --example my_zkfc -- fuzz examples/my_zkfc.toml --inject-bug not-my-lock`.
+//!
+//! The loop is modelled on Kubernetes controllers, and the lock on `ActiveStandbyElector`.
+#![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
 use std::process::ExitCode;
 
@@ -35,16 +36,16 @@ const PATIENCE: SimDuration = SimDuration::from_secs(5);
 const TAKES_OVER: MarkSpec = MarkSpec {
     name: "my-zkfc/takes-over",
     ends_phase: Some("detection"),
-    meaning: "it holds the lock, and its NameNode is not active yet",
+    meaning: "the controller holds the lock, but its NameNode is not yet active",
 };
 
-/// One thing at a time.
+/// The request in flight. The controller sends one at a time.
 #[derive(Clone, Copy, PartialEq)]
 enum Waits {
     Lock(RequestId),
     Change(RequestId),
     Status(CallId),
-    /// The others are asked to step down, from this one on.
+    /// A request to step down, sent to the NameNode at this index of `others`.
     Fencing(CallId, usize),
     Command(CallId),
 }
@@ -65,8 +66,8 @@ struct MyZkfc {
     namenodes: IpcClient<HaService>,
     lock: Lock,
     waits: Option<Waits>,
-    /// Whether a lock that this session made counts as its own if nobody has told it so. The plant
-    /// says no: an answer that was lost leaves a lock that nobody gives back.
+    /// Whether the controller recognizes its own lock after losing the response to `Create`. The
+    /// injected bug disables this, so the lock is neither used nor released.
     knows_its_lock: bool,
 }
 
@@ -96,7 +97,7 @@ impl MyZkfc {
         ctx.arm(PAUSE, Tag::new(LOOK));
     }
 
-    /// Where lock and NameNode disagree, one step is taken; the next look finds the next.
+    /// Takes one step to bring the lock and the NameNode into agreement. The next poll continues.
     fn reconcile(&mut self, state: Option<ServiceState>, ctx: &mut Ctx<'_>) {
         let source = RequestSource::Zkfc;
         let path = || self.path.as_str().into();
@@ -119,7 +120,8 @@ impl MyZkfc {
         }
     }
 
-    /// Who does not answer is fenced by the JournalNodes.
+    /// Asks each other NameNode to step down, then promotes the local one. The JournalNodes fence
+    /// any NameNode that does not respond.
     fn fence(&mut self, nth: usize, ctx: &mut Ctx<'_>) {
         let source = RequestSource::Zkfc;
         match self.others.get(nth).copied() {
@@ -151,7 +153,7 @@ impl MyZkfc {
                 }
             }
             Err(ZkError::NoNode) => Lock::Free,
-            Err(ZkError::ConnectionLoss) => self.lock, // the session may live on
+            Err(ZkError::ConnectionLoss) => self.lock, // the session may still be valid
             _ => Lock::Taken,
         };
         let call = self.ask(self.mine, HaRequest::GetServiceStatus, ctx);
@@ -205,7 +207,7 @@ impl Process for MyZkfc {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         let of_libraries = self.zookeeper.tag_name(tag).or_else(|| self.namenodes.tag_name(tag));
-        of_libraries.unwrap_or("pause between two looks")
+        of_libraries.unwrap_or("poll interval")
     }
 }
 
@@ -220,7 +222,7 @@ fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Str
     let (mine, others): (Vec<_>, Vec<_>) = namenodes.partition(|one| one.host == placed.host);
     let servers = build.population.of_role("zookeeper");
     Ok(Box::new(MyZkfc {
-        mine: mine.first().map(|one| key(one)).ok_or("it stands beside no NameNode")?,
+        mine: mine.first().map(|one| key(one)).ok_or("its host has no NameNode")?,
         others: others.into_iter().map(key).collect(),
         path: format!("/lock-of-{}", group.unwrap_or_default()),
         zookeeper: ZkClientLib::new(ZkOptions {
@@ -236,7 +238,7 @@ fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Str
     }))
 }
 
-/// The system: one role, which a scenario puts in the place of `zkfc`.
+/// Registers one role, which a scenario can substitute for `zkfc`.
 pub(crate) const MINE: System = System {
     name: "my-zkfc",
     model_version: 1,
@@ -247,7 +249,7 @@ pub(crate) const MINE: System = System {
         family: "hadoop",
         client: None,
         grouped: true,
-        meaning: "a failover controller that puts right whatever it finds wrong, each second",
+        meaning: "failover controller; reconciles the lock and its NameNode's state every second",
         build,
     }]],
     interfaces: &[],
@@ -265,7 +267,7 @@ pub(crate) const MINE: System = System {
         name: NOT_MY_LOCK,
         entry: "",
         difficulty: Difficulty::F1,
-        meaning: "a lock whose creation was not answered is taken for somebody else's",
+        meaning: "the controller does not recognize its own lock if the create response is lost",
     }]],
     parts: &[],
     same_files: &[],

@@ -1,12 +1,13 @@
-//! 4. Power is cut between write and sync, and between sync and send.
+//! Example 4: power fails between write and sync (A), or between sync and response (B).
 //!
 //! ```text
-//!   client ──put──► store:  append │ sync │ answer
-//!                              cut A   cut B
+//!   client ──put──► store: append │ sync │ respond
+//!                                 A      B
 //! ```
 //!
-//! Shows: volumes, crash points (a mark and a number of effects), power loss, restart from disk.
-#![expect(clippy::wildcard_enum_match_arm, reason = "an example shows what it is about")]
+//! Demonstrates volumes, crash points (a tracepoint and a count of effects), power loss and
+//! recovery from disk.
+#![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
 use hadr::engine::id::ProcessId;
 use hadr::engine::net::LinkClasses;
@@ -96,14 +97,15 @@ impl Process for Client {
     }
 }
 
-/// What one cut left behind.
+/// Whether the write was acknowledged, and how many records survived the power loss.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Outcome {
     pub(crate) acked: bool,
     pub(crate) lines_found: u64,
 }
 
-/// Cuts the power right after the mark, boots again, and looks. `None`: after the answer.
+/// Cuts the power just after the tracepoint, reboots the host and reads the log. With `None`, the
+/// power fails after the response.
 pub(crate) fn run(seed: u64, cut_after: Option<Mark>) -> Outcome {
     let mut world = World::new(seed, LinkClasses::default());
     let site = world.add_site("lab");
@@ -137,9 +139,9 @@ pub(crate) fn run(seed: u64, cut_after: Option<Mark>) -> Outcome {
     }
 }
 
-#[expect(clippy::print_stdout, reason = "an example prints")]
+#[expect(clippy::print_stdout, reason = "the example prints its result")]
 fn main() {
-    println!("after the answer:      {:?}", run(1, None));
+    println!("after the response:    {:?}", run(1, None));
     println!("between sync and send: {:?}", run(1, Some(SYNCED)));
     for seed in 1..=3 {
         println!("before the sync:       {:?} (seed {seed})", run(seed, Some(WRITTEN)));

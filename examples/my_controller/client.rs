@@ -1,4 +1,4 @@
-//! The client: what is measured, and what is read back when all is over.
+//! The client. It sends the measured writes, and reads them back in the audit after the run.
 
 use std::collections::BTreeMap;
 
@@ -25,12 +25,12 @@ struct Client {
     service: ServiceName,
     mean_gap: SimDuration,
     conns: Vec<Option<Conn>>,
-    /// Whom it asks.
+    /// Index of the server that receives the next request.
     at: usize,
     count: u64,
     stopped: bool,
     auditing: bool,
-    /// Tries so far, and whom the last one asked.
+    /// For each operation in flight: the attempt count and the index of the last server tried.
     under_way: BTreeMap<OpId, (u32, usize)>,
     acknowledged: Vec<OpId>,
 }
@@ -54,7 +54,7 @@ impl Client {
         let Some((tries, asked)) = self.under_way.get_mut(&op) else { return };
         (*tries, *asked) = (*tries + 1, self.at);
         if TRIES_MAX < *tries && self.auditing {
-            self.under_way.remove(&op); // not read: the run will say so
+            self.under_way.remove(&op); // the run reports an incomplete audit
             return self.end_audit(ctx);
         }
         if TRIES_MAX < *tries {
@@ -66,7 +66,7 @@ impl Client {
         ctx.send::<Words>(conn, if self.auditing { Word::Read { op } } else { Word::Write { op } });
     }
 
-    /// The next server is tried, after a pause; calls that fail together move on once.
+    /// Retries on the next server after a back-off. Calls that fail together switch servers once.
     fn again(&mut self, op: OpId, ctx: &mut Ctx<'_>) {
         if self.under_way.get(&op).is_some_and(|(_, asked)| *asked == self.at) {
             self.at = (self.at + 1) % self.servers.len();
@@ -84,7 +84,7 @@ impl Client {
 
     fn heard(&mut self, word: Word, ctx: &mut Ctx<'_>) {
         match word {
-            Word::Done { op, .. } if !self.under_way.contains_key(&op) => {} // a second answer
+            Word::Done { op, .. } if !self.under_way.contains_key(&op) => {} // duplicate response
             Word::Done { op, found } if self.auditing => {
                 self.under_way.remove(&op);
                 ctx.note(Fact::Audited { service: self.service, op, present: found });
@@ -140,16 +140,16 @@ impl Process for Client {
         match tag.kind {
             NEXT => "client think time",
             AGAIN => "client back-off",
-            _ => "call time-out",
+            _ => "call timeout",
         }
     }
 }
 
-/// As the scenario places it.
+/// Builds a client from its workload in the scenario.
 pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let load = placed.load.as_ref().ok_or("a lease-client has a load")?;
+    let load = placed.load.as_ref().ok_or("a lease-client requires a [[workload]]")?;
     let Arrival::Open { mean_gap } = load.arrival else {
-        return Err("a lease-client calls at a rate, not at a pace".to_string());
+        return Err("a lease-client does not support `pace`; set `rate` instead".to_string());
     };
     let servers: Vec<_> = build.population.of_role("lease-server").map(|one| one.process).collect();
     Ok(Box::new(Client {

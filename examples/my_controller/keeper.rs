@@ -1,4 +1,4 @@
-//! The keeper: one lease and one log.
+//! The keeper. It grants the lease and stores the log.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +28,8 @@ impl Record for Stored {
     }
 }
 
-/// May a write under `token` enter when `newest` has been granted? The plant says: always.
+/// Decides whether to accept a write with `token`, given the `newest` token granted. With the
+/// injected bug, every write is accepted.
 type Admits = fn(token: u64, newest: u64) -> bool;
 
 #[derive(Clone)]
@@ -37,14 +38,14 @@ struct Keeper {
     span: SimDuration,
     admits: Admits,
     token: u64,
-    /// Who may write, until when.
+    /// The lease holder and the lease's expiry time.
     holder: Option<(ProcessId, Monotonic)>,
     peers: BTreeMap<Conn, ProcessId>,
-    /// Whose grant waits for the disk, and when it was asked for.
+    /// The grant that is being persisted: its connection and request timestamp.
     granting: Option<(Conn, u64)>,
-    /// Writes that wait for the disk: who asked, under which token, where in the log.
+    /// Writes that are being synced: connection, fencing token and log position.
     syncing: BTreeMap<OpId, (Conn, u64, u64)>,
-    /// Where in the log each write stands: one that is sent again is not stored again.
+    /// The log position of each write, used to deduplicate retries.
     known: BTreeMap<OpId, u64>,
 }
 
@@ -58,7 +59,7 @@ impl Keeper {
         if self.token == 0 {
             return ctx.open_gate(FREE);
         }
-        // Somebody may hold the lease that this keeper's last life granted.
+        // A lease granted before the restart may still be valid, so wait until it expires.
         self.holder = Some((ctx.me(), ctx.now().monotonic + self.span));
         ctx.arm(self.span, Tag::new(LEASE_ENDS));
     }
@@ -72,7 +73,7 @@ impl Keeper {
     }
 
     fn lease(&mut self, conn: Conn, asked: u64, ctx: &mut Ctx<'_>) {
-        let Some(asks) = self.peers.get(&conn).copied() else { return }; // it has hung up
+        let Some(asks) = self.peers.get(&conn).copied() else { return }; // disconnected
         let now = ctx.now().monotonic;
         let renews = match self.holder {
             Some((holder, until)) if now < until => {
@@ -151,7 +152,7 @@ impl Process for Keeper {
     }
 }
 
-/// As the scenario places it.
+/// Builds the keeper from its configuration in the scenario.
 pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     Ok(Box::new(Keeper {
         log: build.resource("lease"),

@@ -1,20 +1,23 @@
-//! 6. A crate of your own: a failover controller that this program has never heard of.
+//! Example 6: add a custom system, a lease-based failover controller, from your own crate.
 //!
 //! ```text
-//!   client ─write─► srv1 (holds the lease) ─store under its token─► keeper: lease, log
-//!          ─write─► srv2 (asks again and again) ──────────────────►
+//!   client ─write─► srv1 (holds the lease) ─store with its token─► keeper: lease, log
+//!          ─write─► srv2 (polls for the lease) ──────────────────►
 //! ```
 //!
-//! Whoever holds the lease serves. What a holder had written before it was cut off arrives when the
-//! other has the lease; the keeper refuses its old token. The plant takes that check away.
+//! Only the lease holder serves requests. After a network partition, a write from the previous
+//! holder can arrive late, and the keeper rejects its stale fencing token. The injected bug
+//! `no-fencing` removes that check.
 //!
-//! Shows: a `System` of one's own (roles, a key, a mark that ends a phase, a service with its
-//! client, a selector, a plant), and the whole command line for it:
+//! Demonstrates a custom `System` with roles, a configuration key, a tracepoint that ends a phase,
+//! a service and its client, a selector and an injected bug. All hadr subcommands work with it:
 //! `cargo run --example my_controller -- run examples/my_controller/scenario.toml`.
-//! `python.toml` beside it has the same servers in Python, over a pipe, with a bug that is found by
+//!
+//! `python.toml` runs a Python version of the servers over a pipe. To find its deliberate bug, run
 //! `cargo run --release --example my_controller -- fuzz examples/my_controller/python.toml`.
-//! Source: M. Kleppmann, How to do distributed locking (2016): fencing tokens.
-#![expect(clippy::wildcard_enum_match_arm, reason = "an example shows what it is about")]
+//!
+//! Fencing tokens are described in M. Kleppmann, "How to do distributed locking" (2016).
+#![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
 mod client;
 mod keeper;
@@ -45,14 +48,14 @@ const LEASE_SPAN: &KeySpec<SimDuration> = &KeySpec {
     zero: Zero::Refused,
     defaults: &[(RELEASE_1, SimDuration::from_secs(6))],
     sweep: (SimDuration::from_secs(1), SimDuration::from_secs(60)),
-    meaning: "How long a lease lasts unless it is renewed, which is tried thrice; milliseconds.",
+    meaning: "Lease duration in milliseconds. The holder tries to renew three times per period.",
     mechanism: "lease/expiry",
 };
 
 const GRANTED: MarkSpec = MarkSpec {
     name: "lease/granted",
     ends_phase: Some("lease expiry"),
-    meaning: "a server hears that the lease is its own",
+    meaning: "a server has acquired the lease",
 };
 
 const fn role(
@@ -65,36 +68,32 @@ const fn role(
     RoleSpec { name, short, beside, family, client: None, grouped: false, meaning, build }
 }
 
-/// The system: one value, and scenarios, faults, measures, reports and `list` know it.
+/// The system definition. Registering it makes it available to scenarios, faults, measurements,
+/// reports and `list`.
 pub(crate) const MINE: System = System {
     name: "lease",
     model_version: 1,
     roles: &[&[
-        role("lease-keeper", "keeper", "grants one lease and keeps one log", keeper::build),
+        role("lease-keeper", "keeper", "grants the lease and stores the log", keeper::build),
         role("lease-server", "srv", "serves while it holds the lease", server::build),
-        role("lease-server-py", "py", "the same in Python, with a bug", server::build_python),
+        role("lease-server-py", "py", "lease-server in Python, with a bug", server::build_python),
         RoleSpec {
             client: Some(ClientSpec {
                 stop_load: |world: &mut World, me| world.command::<Words>(me, Word::StopLoad),
                 audit: |world: &mut World, me| world.command::<Words>(me, Word::Audit),
                 audit_ended: AUDIT_ENDED,
             }),
-            ..role(
-                "lease-client",
-                "client",
-                "writes through whichever server serves",
-                client::build,
-            )
+            ..role("lease-client", "client", "sends writes to the lease holder", client::build)
         },
     ]],
-    // A search loses and delays single messages of the kinds that are named here.
+    // The fuzzer drops and delays individual messages of the kinds listed here.
     interfaces: &[&[InterfaceSpec {
         name: "Lease",
         kinds: &[
             "lease", "granted", "held", "store", "stored", "fenced", "write", "read", "done",
             "not-mine",
         ],
-        meaning: "clients with servers, and these with the keeper",
+        meaning: "messages between clients, servers and the keeper",
     }]],
     sections: &[KeySection {
         name: "lease",
@@ -133,7 +132,7 @@ pub(crate) const MINE: System = System {
         name: NO_FENCING,
         entry: "",
         difficulty: Difficulty::F1,
-        meaning: "the keeper stores under any token, also under one older than the newest",
+        meaning: "the keeper accepts writes with a stale fencing token",
     }]],
     parts: &[],
     same_files: &[],

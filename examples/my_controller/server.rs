@@ -1,4 +1,4 @@
-//! A server: serves while it holds the lease.
+//! The server. It handles client requests only while it holds the lease.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ struct Server {
     token: Option<u64>,
     until: Monotonic,
     expiry: Timer,
-    /// Whom to answer, and under which token it was asked for.
+    /// For each pending operation: the client's connection and the token held when it arrived.
     callers: BTreeMap<OpId, (Conn, u64)>,
 }
 
@@ -41,10 +41,11 @@ impl Server {
     }
 
     fn granted(&mut self, asked: Monotonic, (token, entries): (u64, u64), ctx: &mut Ctx<'_>) {
-        // The lease counts from its own question: it ends no later than by the keeper's count.
+        // Count from the time of the request, so the lease expires here no later than at the
+        // keeper.
         let until = asked + self.span;
         if until <= ctx.now().monotonic {
-            return; // a cut held the answer back
+            return; // the lease expired before the response arrived
         }
         self.until = until;
         ctx.cancel(self.expiry);
@@ -57,7 +58,7 @@ impl Server {
         ctx.mark(GRANTED.mark());
         ctx.open_gate(ACTIVE);
         if let Some(last) = entries.checked_sub(1) {
-            // There is one log: who is told its end has all of it.
+            // The keeper has the only log, so knowing its last position is enough to catch up.
             ctx.note(Fact::Restored { resource, position: Position(last) });
         }
         ctx.note(Fact::RoleLost { resource, role: Role::Standby, term: Term(0) });
@@ -73,7 +74,8 @@ impl Server {
         }
     }
 
-    /// Who has held a role and holds none is taken to be stuck (`process/rejoins`).
+    /// Claims the standby role. The `process/rejoins` property treats a process as stuck if it
+    /// loses one role and does not claim another.
     fn stand_by(&self, ctx: &mut Ctx<'_>) {
         ctx.note(Fact::RoleClaimed { resource: self.log, role: Role::Standby, term: Term(0) });
     }
@@ -100,7 +102,7 @@ impl Server {
             }
             Word::Stored { op, at } => {
                 let asked_under = self.callers.get(&op).map(|(_, token)| *token);
-                // A process that was stopped hears this before its timer: the clock decides.
+                // After a pause, this message can arrive before the expiry timer. Check the clock.
                 let holds = ctx.now().monotonic < self.until;
                 let Some(token) = asked_under.filter(|token| holds && self.token == Some(*token))
                 else {
@@ -142,13 +144,13 @@ impl Process for Server {
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        if tag.kind == ASK { "pause between two requests for the lease" } else { "own lease" }
+        if tag.kind == ASK { "lease request interval" } else { "own lease" }
     }
 }
 
-/// As the scenario places it.
+/// Builds a server from its configuration in the scenario.
 pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let keeper = build.population.of_role("lease-keeper").next().ok_or("there is no keeper")?;
+    let keeper = build.population.of_role("lease-keeper").next().ok_or("add a lease-keeper")?;
     Ok(Box::new(Server {
         keeper: keeper.process,
         log: build.resource("lease"),
@@ -161,12 +163,12 @@ pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pr
     }))
 }
 
-/// The same as `server.py`.
+/// Builds a server that runs `server.py` over a pipe.
 pub(crate) fn build_python(
     build: &mut Build<'_>,
     placed: &Placed,
 ) -> Result<Box<dyn Process>, String> {
-    let keeper = build.population.of_role("lease-keeper").next().ok_or("there is no keeper")?;
+    let keeper = build.population.of_role("lease-keeper").next().ok_or("add a lease-keeper")?;
     let span_ms = placed.config.get(LEASE_SPAN).as_millis();
     let program = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/server.py");
     Ok(Box::new(Piped::<Words>::new(Surroundings {

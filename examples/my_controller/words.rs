@@ -1,24 +1,24 @@
-//! What is said between the processes, and to them.
+//! The message types, port and gates that the processes share.
 
 use hadr::engine::{Gate, Interface, Port};
 use hadr::history::{ContentHash, OpId};
 
-/// Servers and keeper listen here.
+/// The port on which the servers and the keeper listen.
 pub(crate) const PORT: Port = Port(7_100);
-/// What a client waits for: the server it asks holds the lease.
+/// Opens when a server acquires the lease. Clients wait for this.
 pub(crate) const ACTIVE: Gate = Gate::named("lease-server/active");
-/// What a server waits for: nobody holds the lease.
+/// Opens when the lease becomes available. Servers wait for this.
 pub(crate) const FREE: Gate = Gate::named("lease-keeper/free");
 
-/// All of it. Its serde format is what a server in another language hears and says.
+/// A protocol message. Servers in other languages exchange its serde representation.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Word {
-    /// `asked` is the server's own clock; the answer brings it back.
+    /// Requests the lease. `asked` is the server's clock in nanoseconds; the response echoes it.
     Lease {
         asked: u64,
     },
-    /// And so many entries are in the log.
+    /// Grants the lease. `entries` is the length of the log.
     Granted {
         asked: u64,
         token: u64,
@@ -78,7 +78,7 @@ impl Interface for Words {
     }
 }
 
-/// What an operation writes, as the history knows it.
+/// The hash that identifies an operation's data in the history.
 pub(crate) fn content(op: OpId) -> ContentHash {
-    ContentHash(op.0 + 1) // zero is nothing; a program in any language can say this
+    ContentHash(op.0 + 1) // zero means no content; easy to compute in any language
 }
