@@ -128,6 +128,7 @@ fn kudus_hosts_are_servers() {
 fn prices_that_nobody_knows_are_refused_with_their_line() {
     let error = Prices::read(&PRICES.replace("mwh", "kwh")).expect_err("there is no kwh");
     assert!(error.contains("kwh") && error.contains("line"), "{error}");
-    let error = Prices::read(&PRICES.replace("holds_tb = 120", "holds_tb = 0")).expect_err("none");
-    assert_eq!(error, "holds_tb = 0: expected 1 to 1000000");
+    let error =
+        Prices::read(&PRICES.replace("capacity_tb = 120", "capacity_tb = 0")).expect_err("none");
+    assert_eq!(error, "capacity_tb = 0: expected 1 to 1000000");
 }

@@ -149,7 +149,7 @@ fn images_are_made_after_a_slow_promotion_and_taken_from_two_standbys() {
         [("data/checkpoint-begun-in-a-promotion", "nn1"), ("two-standbys-upload-at-once", "nn3")]
     {
         let said = said(name, who);
-        assert!(said.iter().any(|what| what.starts_with("has an image")), "{name}: {said:?}");
+        assert!(said.iter().any(|what| what.starts_with("saved an fsimage")), "{name}: {said:?}");
     }
 }
 
@@ -157,7 +157,7 @@ fn images_are_made_after_a_slow_promotion_and_taken_from_two_standbys() {
 fn who_returns_to_a_forced_primary_follows_its_term() {
     let term = |who| {
         let said = said("database/forced-primary-keeps-its-term", who);
-        let mut terms = said.iter().filter_map(|what| what.split_once("of database (term "));
+        let mut terms = said.iter().filter_map(|what| what.split_once("for database (term "));
         terms.next_back().expect("it has a role").1.to_owned()
     };
     assert_eq!(term("db3"), term("db1"));

@@ -86,8 +86,8 @@ fn the_exit_status_is_the_verdict() {
     let passed = folder.file("passed.toml", &with(""));
     let (text, complaints, status) = outcome(&["run", &passed]);
     assert_eq!((complaints.as_str(), status), ("", 0), "{text}");
-    assert!(text.contains("\nverdict  passed\n"), "{text}");
-    assert!(text.ends_with(&format!("repeat it: hadr run {passed} --seed 0\n")), "{text}");
+    assert!(text.ends_with("\nverdict  passed\n"), "{text}");
+    assert!(text.contains(&format!("\nreproduce: hadr run {passed} --seed 0\n")), "{text}");
 
     let missed = folder.file("missed.toml", &with("objectives = [\"rto < 2s\"]"));
     let (text, _, status) = outcome(&["run", &missed]);
@@ -99,7 +99,7 @@ fn the_exit_status_is_the_verdict() {
     let never = folder.file("never.toml", &format!("{SMALL}{trigger}"));
     let (text, _, status) = outcome(&["run", &never]);
     assert_eq!(status, 3, "{text}");
-    assert!(text.contains("\nverdict  inconclusive\n") && text.contains("not seen:"), "{text}");
+    assert!(text.contains("\nverdict  inconclusive\n") && text.contains("incomplete:"), "{text}");
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn a_command_that_a_design_does_not_take_is_refused_before_it_is_due() {
     let folder = Folder::new();
     let command = "[[fault]]\nkind = \"admin\"\ntarget = \"namenode\"\nat = \"50s\"\n\
                    command = \"database-promote\"\narguments = [\"db1\"]\n";
-    let why = "`database-promote db1`: db1 is no database server";
+    let why = "`database-promote db1`: db1 is not a database server";
     let out = folder.path("out").to_string_lossy().into_owned();
     let own = format!("{SMALL}{command}");
     let other = SMALL.replace("namenode = 1", "namenode = 1\ndatabase = 1");
@@ -251,7 +251,7 @@ fn a_campaign_is_the_same_bytes_on_any_number_of_threads_and_replays() {
     let manifest = folder.path("one/manifest.json").to_string_lossy().into_owned();
     let (text, _, status) = outcome(&["replay", &manifest]);
     assert_eq!(status, 0);
-    assert!(text.starts_with("same campaign: 1 cells of 8 runs"), "{text}");
+    assert!(text.starts_with("same campaign: 1 design/disaster pairs, 8 runs each"), "{text}");
 
     let mut stored: Value = serde_json::from_str(&folder.read("one/manifest.json")).expect("JSON");
     stored["digest_of_digests"] = "0123456789abcdef".into();
@@ -368,7 +368,7 @@ fn the_older_designs_are_imported_and_run() {
         assert_eq!(status, 0, "{complaints}");
         let (text, complaints, status) = outcome(&["run", &design]);
         assert_eq!((complaints.as_str(), status), ("", 0), "{text}");
-        assert!(text.contains("nobody noticed"), "{text}");
+        assert!(text.contains("no outage"), "{text}");
     }
 }
 
@@ -381,7 +381,9 @@ fn without_arguments_the_designs_that_come_with_it_are_compared() {
     let sets = fewer.map(|set| ["--set", set]).concat();
     let compare = ["compare", "--runs", "1", "--out", &out];
     let (text, complaints, status) = outcome(&[&compare[..], &sets].concat());
-    assert_eq!((complaints.as_str(), status), ("", 0), "{text}");
+    let notice = "Comparing 7 designs under 41 disasters: 260 runs.\n\
+                  For a result in about a minute, use `hadr compare overview`.\n";
+    assert_eq!((complaints.as_str(), status), (notice, 0), "{text}");
     let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
     let cells = summary["cells"].as_array().expect("cells");
     let lacking = cells.iter().filter(|cell| !cell["not_applicable"].is_null()).count();
@@ -416,7 +418,10 @@ fn parts_are_merged_to_the_same_bytes() {
         );
     }
     let (_, complaint, status) = merge(&parts[..1], "lacking");
-    assert_eq!((complaint.as_str(), status), ("error: part 1 of 2 is missing: --shard 1/2\n", 2));
+    assert_eq!(
+        (complaint.as_str(), status),
+        ("error: shard 1 of 2 is missing; run it with --shard 1/2\n", 2)
+    );
     folder.file("one.toml", &with("about = \"changed\"").replace("5/s", "6/s"));
     let (_, complaint, status) = merge(&parts, "changed");
     assert!(status == 2 && complaint.contains("have changed"), "{complaint}");
@@ -529,13 +534,16 @@ fn measurements_are_held_against_a_scenario() {
 /// The bank of README lies over a design that comes with the program, from any folder.
 #[test]
 fn ones_own_sites_lie_over_a_built_in_design() {
-    let readme = include_str!("../../README.md");
-    let bank = readme.split("```toml\n").find(|part| part.starts_with("# /tmp/bank.toml"));
-    let bank = bank.and_then(|part| part.split("```").next()).expect("README shows it");
+    let readme = include_str!("../../docs/guides/compare-dr-designs.md");
+    let bank = readme.split("```toml\n").find(|part| part.starts_with("# bank.toml"));
+    let bank = bank.and_then(|part| part.split("```").next()).expect("the guide shows it");
     let file = Folder::new();
     let (said, complaint, status) = outcome(&["check", &file.file("bank.toml", bank)]);
     assert_eq!((complaint.as_str(), status), ("", 0), "{said}");
-    assert!(said.contains("site remote is enough") && said.contains("nothing lethal"), "{said}");
+    assert!(
+        said.contains("losing site remote is enough") && said.contains("no critical findings"),
+        "{said}"
+    );
 }
 
 #[test]

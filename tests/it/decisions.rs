@@ -18,7 +18,7 @@ fn a_precise_median_does_not_end_a_campaign_whose_objective_is_open() {
     let folder = Folder::new();
     let file = folder.file("a.toml", &format!("objectives = [\"rto_p95 < 1m\"]\n{SMALL}{KILL}"));
     let (text, status) = compared(&folder, &[&file, "--runs", "200", "--precision", "30"]);
-    assert!(status == 0 && text.starts_with("120 replications"), "{text}");
+    assert!(status == 0 && text.starts_with("120 runs per design"), "{text}");
 }
 
 #[test]
@@ -45,8 +45,8 @@ fn one_run_gives_no_advice() {
     let design = folder.file("one.toml", SMALL);
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
     let (text, _) = compared(&folder, &[&design, &kill, "--runs", "1"]);
-    assert!(text.contains("no advice: one run") && text.contains("± ?"), "{text}");
-    assert!(!text.contains("the least time"), "{text}");
+    assert!(text.contains("no recommendation: one run") && text.contains("± ?"), "{text}");
+    assert!(!text.contains("recommended for lowest downtime"), "{text}");
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn the_baseline_may_be_the_cheapest_that_keeps_what_is_asked_of_the_others() {
     let asked = "objectives=[\"rto < 1m\"]";
     let (text, _) =
         compared(&folder, &["--baseline", &old, &new, &kill, "--set", asked, "--runs", "3"]);
-    assert!(text.contains("baseline: the cheapest that keeps"), "{text}");
+    assert!(text.contains("baseline: cheapest design that meets"), "{text}");
 }
 
 #[test]
@@ -70,7 +70,7 @@ fn a_design_that_was_not_yet_up_leaves_the_others_their_advice() {
         folder.file("late.toml", &format!("config.hdfs.hadr.namenode.jvm-start = 20000\n{SMALL}"));
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
     let (text, _) = compared(&folder, &[&up, &late, &kill, "--runs", "2"]);
-    assert!(text.contains("up: the least time"), "{text}");
+    assert!(text.contains("up: recommended for lowest downtime"), "{text}");
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn who_is_watched_for_longer_is_no_worse_and_no_better() {
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{for_good}"));
     let gate = ["--baseline", &old, &new, &kill, "--fail-if-worse", "rto_p50", "--runs", "8"];
     let (text, status) = compared(&folder, &gate);
-    assert!(status == 0 && text.contains("its year is a lower bound"), "{text}");
+    assert!(status == 0 && text.contains("its totals are lower bounds"), "{text}");
 }
 
 #[test]

@@ -75,11 +75,11 @@ fn what_would_be_passed_over_is_refused() {
     let folder = Folder::new();
     let point = "for = '1s'\non = { mark = 'engine/disk-write', effects = 0";
     for (kind, how, why) in [
-        ("kill", "at = '1s'\nfor = '1s'\npick = 'first'", "`pick` chooses nobody"),
-        ("kill", &format!("{point} }}\nwithin = '1s'"), "no `within` with"),
-        ("kill", &format!("{point}, over = 'others' }}"), "no `over` with"),
-        ("cut", "at = '1s'\nfor = '1s'\nfrom = []", "from whom?"),
-        ("restore", "at = '1s'\nfrom = ['zk1', 'zk2']", "of one process"),
+        ("kill", "at = '1s'\nfor = '1s'\npick = 'first'", "`pick` has no effect"),
+        ("kill", &format!("{point} }}\nwithin = '1s'"), "cannot combine `within` with"),
+        ("kill", &format!("{point}, over = 'others' }}"), "cannot combine `over` with"),
+        ("cut", "at = '1s'\nfor = '1s'\nfrom = []", "`from` is empty"),
+        ("restore", "at = '1s'\nfrom = ['zk1', 'zk2']", "only one process"),
         ("clock-jump", "at = '1s'\nby = '--5s'", "--5s"),
     ] {
         let text = format!("topology.roles.zookeeper = 3\n{}", fault(kind, "zookeeper", how));

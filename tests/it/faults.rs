@@ -110,7 +110,8 @@ fn a_copy_of_a_full_disk_is_not_full() {
         + &fault("restore", "zk1", "taken = '8s'\nat = '20s'");
     let record = run_on("zookeeper = 3", "zk-write", &plan);
     let since = record.timeline.iter().filter(|line| record.faults[1].at < Some(line.at));
-    let tries = since.filter(|line| line.who == "zk1" && line.what == "looks for a leader");
+    let tries =
+        since.filter(|line| line.who == "zk1" && line.what == "started leader election (LOOKING)");
     assert_eq!(tries.count(), 1);
 }
 
@@ -285,7 +286,7 @@ fn an_old_copy_of_its_own_disk_forgets_what_came_after_it() {
     let found: Vec<&str> = record.violations.iter().map(|found| found.property).collect();
     assert_eq!(found, ["log/committed-survives", "audit/acked-writes-survive"]);
     let early = restore("60s");
-    let why = "the copy that it restores had not been taken yet".to_string();
+    let why = "the backup to restore had not been taken yet".to_string();
     assert!(early.gaps.contains(&Gap::FaultNeverStruck { index: 0, why }), "{:?}", early.gaps);
 }
 
@@ -412,7 +413,7 @@ fn a_typo_counts_for_its_process_until_it_is_taken_back() {
         );
         let record = run(&faults);
         let late = record.timeline.iter().filter(|line| 75 < line.at.as_nanos() / 1_000_000_000);
-        late.filter(|line| line.what.ends_with("expires")).count()
+        late.filter(|line| line.what.starts_with("expired session")).count()
     };
     assert_eq!([expiries("until = \"never\""), expiries("for = \"20s\"")], [1, 0]);
 }
@@ -435,15 +436,18 @@ fn what_can_do_nothing_has_not_struck_and_says_why() {
     let command = "command = \"fencing-scripts\"\narguments = [\"fail\"]\nat = \"1s\"";
     let lasts = "at = \"1s\"\nfor = \"1s\"";
     for (plan, reason) in [
-        (fault("cut", "everything", lasts), "no other host"),
-        (fault("cut", "zk1", &format!("from = \"zk1\"\n{lasts}")), "no other host"),
+        (fault("cut", "everything", lasts), "no host on the other side"),
+        (fault("cut", "zk1", &format!("from = \"zk1\"\n{lasts}")), "no host on the other side"),
         (
             fault("swizzle", "zk1", &format!("from = \"zk1\"\npause = \"1s\"\n{lasts}")),
-            "no other host",
+            "no host on the other side",
         ),
-        (fault("surge", "zk1", &format!("times = 2\n{lasts}")), "no client of a workload"),
-        (fault("admin", "zk1", command), "does not take these arguments"),
-        (fault("disk-wipe", "jn1", &format!("files = \"snapshot\"\n{lasts}")), "no such files"),
+        (fault("surge", "zk1", &format!("times = 2\n{lasts}")), "no workload client"),
+        (fault("admin", "zk1", command), "rejected its arguments"),
+        (
+            fault("disk-wipe", "jn1", &format!("files = \"snapshot\"\n{lasts}")),
+            "no files of that kind",
+        ),
     ] {
         let gaps = run_on("zookeeper = 1\njournalnode = 1", "zk-write", &plan).gaps;
         assert!(gaps.iter().any(|gap| gap.to_string().contains(reason)), "{plan}: {gaps:?}");

@@ -50,7 +50,7 @@ fn a_search_of_a_design_that_is_too_busy_to_be_watched_is_inconclusive() {
     let out = folder.path("out").to_string_lossy().into_owned();
     let search = ["fuzz", &design, "--plant", "ZOOKEEPER-2164", "--runs", "16", "--out", &out];
     let (_, told, status) = outcome(&[&search[..], &["--set", "workload.0.rate=60/s"]].concat());
-    assert!(status == 3 && told.contains("too busy"), "{told}");
+    assert!(status == 3 && told.contains("event limit is reached within"), "{told}");
 }
 
 #[cfg(unix)]
@@ -84,7 +84,7 @@ fn a_finding_that_cannot_be_written_is_told_all_the_same() {
     let search = ["fuzz", &design, "--plant", "ZOOKEEPER-1208", "--runs", "16"];
     let (_, told, status) =
         outcome(&[&search[..], &["--out", &no_folder, "--junit", &junit]].concat());
-    assert!(status == 2 && told.contains("found, and no small plan kept: "), "{told}");
+    assert!(status == 2 && told.contains("could not save a minimized schedule for "), "{told}");
     assert!(folder.read("junit.xml").contains("<failure"));
 }
 
@@ -99,7 +99,10 @@ fn a_run_that_a_search_gave_up_is_kept_and_judged_to_its_end() {
     let kept = std::fs::read_dir(folder.path("out/given-up")).expect("it was made");
     let mut kept: Vec<_> = kept.map(|file| file.expect("its name").path()).collect();
     kept.sort();
-    assert!(text.contains(&format!("\n{} of them went in circles", kept.len())), "{text}");
+    assert!(
+        text.contains(&format!("\n{} of them aborted at the event limit", kept.len())),
+        "{text}"
+    );
     assert!(told.contains(&format!("hadr replay {out}/given-up")), "{told}");
     let (text, _, status) = outcome(&["replay", &kept[0].to_string_lossy()]);
     assert!(status == 0 && text.contains("in this run, which is too long"), "{text}");
@@ -149,13 +152,15 @@ fn a_finding_keeps_the_spare_of_what_it_strikes_and_tells_of_its_own_run() {
     let (design, out) = (folder.file("design.toml", &design), folder.path("found"));
     let (text, told, status) =
         outcome(&["fuzz", &design, "--runs", "1", "--out", &out.to_string_lossy()]);
-    assert!(status == 1 && told.contains("making its plan small"), "{told}");
+    assert!(status == 1 && told.contains("minimizing its fault schedule"), "{told}");
     let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
     let finding = folder.read(&file.expect("its name").path().to_string_lossy());
     let is_alone = |role| finding.replace(".count", "").contains(&format!("{role} = 1"));
     assert!(is_alone("metastore") && !is_alone("database"), "{finding}");
     let (_, claim) = finding.lines().next().and_then(|top| top.split_once(": ")).expect("a claim");
-    assert!(text.contains(&format!(" s: {claim}\n")), "{claim} is not the verdict of:\n{text}");
+    let verdict = text.split_once("\nverdict  violated\n").expect(&text).1;
+    let unwrapped = verdict.replace("\n    ", " ");
+    assert!(unwrapped.contains(&format!(" {claim}\n")), "{claim} is not the verdict of:\n{text}");
 }
 
 #[test]
@@ -194,7 +199,7 @@ fn objectives_of_a_design_that_nothing_can_strike_are_not_kept() {
         outcome(&[&["compare", &design], &stock[..], &flags].concat()).2
     };
     assert_eq!(["", "objectives = [\"rto_max < 1m\"]"].map(compare), [0, 3]);
-    assert!(folder.read("junit.xml").contains("none of these disasters can strike it"));
+    assert!(folder.read("junit.xml").contains("none of the disasters applies to this design"));
 }
 
 #[test]
@@ -219,7 +224,7 @@ fn a_bug_of_a_system_that_is_not_there_is_refused() {
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
     for command in ["run", "fuzz"] {
         let (_, why, status) = outcome(&[command, &design, "--plant", "HDFS-3845"]);
-        assert!(status == 2 && why.contains("this design has no process"), "{why}");
+        assert!(status == 2 && why.contains("does not run the affected system"), "{why}");
     }
 }
 
@@ -240,10 +245,7 @@ fn two_runs_part_where_one_has_a_fault_and_that_is_told_in_words() {
     assert_eq!(outcome(&["trace", &one, "--diff", &one]).2, 0);
     let (text, _, status) = outcome(&["trace", &one, "--diff", &other]);
     let last = text.lines().last().unwrap_or_default();
-    assert!(
-        status == 1 && last.starts_with('+') && last.ends_with("zk2        is killed"),
-        "{text}"
-    );
+    assert!(status == 1 && last.starts_with('+') && last.ends_with("zk2        killed"), "{text}");
     assert!(!text.contains('{'), "{text}");
 }
 
@@ -275,7 +277,7 @@ fn a_key_that_is_set_by_hand_and_read_by_nobody_is_refused() {
     let design = folder.file("design.toml", &format!("{ENSEMBLE}admin.serverPort = 8080\n"));
     assert_eq!(outcome(&["run", &design]).2, 0, "in a file there are many such");
     let (_, why, status) = outcome(&["run", &design, "--set", "config.zookeeper.no.such.key=1"]);
-    assert!(status == 2 && why.contains("no model reads \"no.such.key\""), "{why}");
+    assert!(status == 2 && why.contains("no model uses the key \"no.such.key\""), "{why}");
 }
 
 /// Nothing is learnt of a disaster that never strikes, nor of losses from a few runs.
@@ -370,8 +372,8 @@ fn faults_that_are_set_strike_or_are_refused() {
     let (kill, out) = (folder.file("kill.toml", KILL), folder.path("out"));
     let out = out.to_string_lossy();
     let stop = r#"fault=[{ kind = "stop", target = "zk-leader", at = "1s", for = "5s" }]"#;
-    let (text, ..) = outcome(&["run", &design, "--under", &kill, "--set", stop]);
-    assert!(text.contains("is stopped") && !text.contains("is killed"), "{text}");
+    let (text, ..) = outcome(&["run", &design, "--under", &kill, "--set", stop, "--details"]);
+    assert!(text.contains("paused (SIGSTOP)") && !text.contains("killed"), "{text}");
     let compare =
         |set| outcome(&["compare", &design, "--runs", "1", "--set", set, "--out", &out]).2;
     assert_eq!([compare(stop), compare("fault.7.at=1s")], [0, 2]);
@@ -380,7 +382,7 @@ fn faults_that_are_set_strike_or_are_refused() {
         |over| outcome(&["sweep", &design, &kill, "--runs", "1", "--over", over, "--out", &out]);
     assert_eq!(sweep("fault.0.at=1s,2s").2, 0);
     let (text, _, status) = sweep("fault.0.at=1s,2h");
-    assert!(status == 3 && text.contains("2h: in 1 run no fault struck"), "{text}");
+    assert!(status == 3 && text.contains("2h: in 1 run faults were skipped"), "{text}");
 }
 
 #[test]
@@ -416,7 +418,7 @@ fn a_fault_at_the_horizon_does_not_pass_for_harmless() {
         );
         format!("objectives = [\"rto < 1s\"]\nfault = [{fault}]")
     };
-    for (at, why) in [("119999ms", "too soon after"), ("120500ms", "after the run's end")] {
+    for (at, why) in [("119999ms", "too soon after"), ("120500ms", "after the end of the run")] {
         let (status, text) = of_ensemble(&dark(at), &["run"]);
         assert!(status == 3 && text.contains(why), "{text}");
         assert_eq!(of_ensemble(&dark(at), &["compare", "--runs", "1"]).0, 3);
@@ -435,7 +437,7 @@ fn lost_writes_are_those_of_every_service_and_a_missing_service_keeps_no_objecti
         fault = [{ kind = "restore", target = "journalnode", taken = "5s", at = "30s" },
                  { kind = "restore", target = "namenode", taken = "5s", at = "30s" }]"#;
     let (text, ..) = outcome(&["run", &folder.file("design.toml", design)]);
-    assert!(text.contains("lost_acked = 0: it was "), "{text}");
+    assert!(text.contains("lost_acked = 0: measured "), "{text}");
     assert_eq!(of_ensemble(r#"objectives = ["kudu-upsert.split_brain = 0"]"#, &["run"]).0, 3);
 }
 
@@ -468,8 +470,8 @@ fn what_a_file_expects_is_judged_and_what_nobody_reads_is_told() {
 fn years_that_could_see_nothing_are_refused() {
     let design = "builtin/architectures/stock-qjm.toml";
     for (set, why) in [
-        ("run.jitter=1h", "unseen"),
-        ("config.hdfs.dfs.ha.automatic-failover.enabled=false", "though nothing fails"),
+        ("run.jitter=1h", "too short to observe an episode"),
+        ("config.hdfs.dfs.ha.automatic-failover.enabled=false", "even without faults"),
     ] {
         let (_, told, status) = outcome(&["years", design, "--runs", "2", "--set", set]);
         assert!(status == 2 && told.contains(why), "{told}");
@@ -487,7 +489,7 @@ fn an_import_says_what_its_scenario_has_mended_and_a_check_hears_what_is_set() {
         folder.file("site.xml", &format!("<configuration>{}</configuration>", lines.concat()));
     let (_, told, status) = outcome(&["import", "--hdfs-site", &site]);
     assert!(
-        status == 0 && told.contains("lethal: ") && told.contains("keys/not-a-number"),
+        status == 0 && told.contains("critical: ") && told.contains("keys/not-a-number"),
         "{told}"
     );
     let check = |more: &[&str]| outcome(&[&["check", "--hdfs-site", &site], more].concat()).2;
@@ -517,7 +519,7 @@ fn a_design_that_never_serves_is_not_the_fault_of_a_disaster() {
     let out = folder.path("out").display().to_string();
     let flags = ["--runs", "1", "--set", by_hand, "--set", brief, "--out", &out];
     let (_, said, status) = outcome(&[&["compare"], &pair[..], &flags].concat());
-    assert!(status == 2 && said.contains("is away though nothing fails"), "{said}");
+    assert!(status == 2 && said.contains("is unavailable even without faults"), "{said}");
 }
 
 #[test]
@@ -528,7 +530,7 @@ fn a_gate_needs_a_disaster_and_says_how_many_runs() {
     let gate = ["compare", "--baseline", &design, "--fail-if-worse", "rto_p99", "--runs", "2"];
     let gate = |files: &[&str]| outcome(&[&gate, files, &["--out", &out]].concat());
     let (_, said, status) = gate(&[&design]);
-    assert!(status == 2 && said.contains("name a disaster"), "{said}");
+    assert!(status == 2 && said.contains("add a disaster"), "{said}");
     // The least n for which 0.99^n < 0.05.
     let (_, said, status) = gate(&[&design, &folder.file("kill.toml", KILL)]);
     assert!(status == 3 && said.contains("--runs 299"), "{said}");

@@ -29,7 +29,9 @@ fn a_standby_reads_what_no_disk_had_room_for_unless_that_is_mended() {
 fn a_promotion_goes_on_when_no_journal_tells_what_to_read_unless_that_is_mended() {
     let faults = "fault=[{ kind='kill', target='active-namenode', at='1s', until='never' },
         { kind='stop', target='journalnode', pick='all', on={ mark='qjm/recovered' }, for='3s' }]";
-    let goes_on = |run: &Record| run.exits.iter().all(|exit| !exit.reason.contains("to read from"));
+    let goes_on = |run: &Record| {
+        run.exits.iter().all(|exit| !exit.reason.contains("could not read from a quorum"))
+    };
     assert_eq!(shown("../fuzz/hdfs-ha-busy", &[faults], 1, goes_on), [true, false]);
 }
 
@@ -54,6 +56,7 @@ fn a_recovery_finalizes_what_is_on_no_disk_unless_that_is_mended() {
         { kind='disk-full', target='journalnode', pick='all', at='3100ms', for='4s' },
         { kind='supervise', target='namenode', pick='all', at='3s', until='never' },
         { kind='power-loss', target='servers', on={ mark='nn/caught-up' }, for='1ms' }]";
-    let is_short = |run: &Record| run.exits.iter().any(|exit| exit.reason.contains("broke off"));
+    let is_short =
+        |run: &Record| run.exits.iter().any(|exit| exit.reason.contains("ended prematurely"));
     assert_eq!(shown("../fuzz/hdfs-ha", &[faults, "run.jitter=0s"], 16, is_short), [true, false]);
 }

@@ -103,7 +103,7 @@ fn the_page_opens_alone_and_answers_the_pointer() {
 #[test]
 fn a_trace_is_narrowed_until_it_tells_why() {
     let (text, _, status) = hadr(&["trace", CASE, "--seed", "3", "--process", "nn1"]);
-    let claim = text.lines().position(|line| line.contains("nn1 active of ns1 (term 2)"));
+    let claim = text.lines().position(|line| line.contains("nn1 became active for ns1 (epoch 2)"));
     let lines: Vec<&str> = text.lines().collect();
     let before = &lines[..claim.expect("nn1 takes over")];
     let step = before.iter().rev().find_map(|line| line.split('#').nth(1)).expect("its event");
@@ -118,14 +118,14 @@ fn a_trace_is_narrowed_until_it_tells_why() {
     assert!(past.contains("zkfc2") && past.contains("zkfc1") && past.contains("zk3"), "{past}");
 
     let (_, error, status) = hadr(&["trace", CASE, "--process", "nn3"]);
-    assert!(status == 2 && error.contains("no process or role is called nn3"), "{error}");
+    assert!(status == 2 && error.contains("unknown process or role nn3"), "{error}");
 }
 
 #[test]
 fn a_trace_of_the_audit_shows_the_event_that_a_verdict_names() {
     const LOST: &str = "scenarios/cases/data/lost-before-its-writer-deletes-it.toml";
     let (report, _, _) = hadr(&["run", LOST]);
-    let events = report.lines().find_map(|line| line.trim().strip_prefix("events "));
+    let events = report.split("(event").nth(1).and_then(|rest| rest.split(')').next());
     let event = events.and_then(|all| all.rsplit(' ').next()).expect("the verdict names events");
     let shows = |flags: &[&str]| {
         hadr(&[&["trace", LOST], flags].concat()).0.contains(&format!("#{event}  "))

@@ -48,9 +48,12 @@ fn a_fault_that_has_missed_its_moment_mends_nothing() {
     let (own, other) = ("log/committed-survives", "service/once");
     assert_eq!([replay("no", "0", own).0, replay("yes", "128", own).0], [0, 0]);
     let (status, told) = replay("no", "128", other);
-    assert!(status == 1 && told.contains("at other moments its faults break log/"), "{told}");
+    assert!(status == 1 && told.contains("other fault timings violate log/"), "{told}");
     let (status, told) = replay("no", "128", own);
-    assert!(status == 1 && told.contains("is not mended") && told.contains("hadr run "), "{told}");
+    assert!(
+        status == 1 && told.contains("is still violated") && told.contains("hadr run "),
+        "{told}"
+    );
 }
 
 /// The first fault comes late and brings on the steps of the others, which do not say when. Under
@@ -66,7 +69,7 @@ fn faults_whose_steps_come_late_are_tried_at_other_moments_too() {
     let text = format!("{text}[finding]\nproperty = 'log/committed-survives'\nseed = 1");
     let (told, _, status) = outcome(&["replay", &folder.file("a.toml", &text), "--runs=32"]);
     let is_moved = told.contains("before = ");
-    assert!(status == 1 && told.contains("is not mended") && is_moved, "{told}");
+    assert!(status == 1 && told.contains("is still violated") && is_moved, "{told}");
 }
 
 /// At some other paces the servers are away until the horizon.
@@ -76,7 +79,7 @@ fn a_run_that_never_heals_does_not_speak_for_a_mend() {
     let kill = "{ kind = 'kill', target = 'zk-majority', at = '1s', for = '10m' }";
     let text = finding(&ensemble(3, ""), kill, "service/returns-after-heal");
     let (told, ..) = outcome(&["replay", &folder.file("a.toml", &text), "--runs=16"]);
-    assert!(told.contains("was not seen to at") && !told.contains("16 of 16"), "{told}");
+    assert!(told.contains(" inconclusive)") && !told.contains("16 of 16"), "{told}");
     let at_any_pace =
         folder.file("a.toml", &text.replace("'10m'", "'9h'").replace("zk-majority", "zk1"));
     assert_eq!(outcome(&["replay", &at_any_pace, "--runs=2"]).2, 3);
@@ -133,7 +136,7 @@ fn a_sweep_of_single_faults_loses_somebody_for_good() {
     let (design, out) = (folder.file("a.toml", &ensemble(2, "")), folder.path("out"));
     let (told, _, status) =
         outcome(&["fuzz", &design, "--sweep", "single", "--out", &out.to_string_lossy()]);
-    assert!(status == 1 && told.contains("service/returns-after-heal, first by"), "{told}");
+    assert!(status == 1 && told.contains("service/returns-after-heal: violated in"), "{told}");
 }
 
 #[test]

@@ -24,7 +24,7 @@ fn run(design: &str, more: &str, faults: &[&str]) -> (String, i32) {
         "include = 'builtin/architectures/{design}.toml'\nfault = [{{{faults}}}]\n{more}\n\
          run = {{ jitter = '0s', horizon = '6m' }}"
     );
-    let (text, complaint, status) = outcome(&["run", &folder.file("a.toml", &text)]);
+    let (text, complaint, status) = outcome(&["run", &folder.file("a.toml", &text), "--details"]);
     (text + &complaint, status)
 }
 
@@ -40,7 +40,11 @@ fn a_run_waits_for_a_slow_command_and_for_what_comes_of_it() {
     let three = "topology.roles = { namenode = 3, zkfc = 3 }\n\
                  config.hdfs.ha.failover-controller.cli-check.rpc-timeout.ms = 60000";
     let (text, _) = run(PAIR, three, &[NN1_HANGS, &command("10s", "haadmin-failover")]);
-    assert!(text.contains("the command ") && text.contains("begin to fail or hang"), "{text}");
+    assert!(
+        (text.contains(" command failed") || text.contains(" command succeeded"))
+            && text.contains("requests fail or hang"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -51,10 +55,13 @@ fn a_command_that_hangs_is_told_and_can_be_interrupted() {
     let interrupt = "kind = 'restart', target = 'haadmin@namenode', at = '40s', down = '1s'";
     let plan = [&up, NN1_HANGS, &demote, &promote, interrupt];
     let (text, status) = run(PAIR, BY_HAND, &plan[..4]);
-    assert!(status == 3 && text.contains("has not ended a command"), "{text}");
+    assert!(status == 3 && text.contains("command was still running"), "{text}");
     let (text, _) = run(PAIR, BY_HAND, &plan);
-    assert!(text.contains("active of ns1 (term 2)") && !text.contains("has not ended"), "{text}");
-    assert_eq!(text.matches("dies in the middle of a command").count(), 1, "{text}");
+    assert!(
+        text.contains("became active for ns1 (epoch 2)") && !text.contains("still running"),
+        "{text}"
+    );
+    assert_eq!(text.matches("died while running an operator command").count(), 1, "{text}");
 }
 
 #[test]
@@ -88,7 +95,7 @@ fn a_search_gives_a_typo_to_those_who_read_its_key() {
 fn a_command_that_nobody_has_heard_yet_has_not_ended() {
     let stop = "kind = 'stop', target = 'haadmin@namenode', at = '2s', until = 'never'";
     let (text, status) = run(PAIR, "", &[stop, &command("5s", "haadmin-failover")]);
-    assert!(status == 3 && text.contains("has not ended a command"), "{text}");
+    assert!(status == 3 && text.contains("command was still running"), "{text}");
 }
 
 #[test]
@@ -132,8 +139,9 @@ fn a_typo_is_in_the_line_that_counts_or_has_not_struck() {
         );
         let kill = "kind = 'kill', target = 'nn2', at = '40s', until = 'never'";
         let (text, _) = run(PAIR, more, &[&typo, kill]);
-        let told = ["does not read that key", "(term 2)"].map(|words| text.contains(words));
-        assert!(text.contains("is killed") && told == [!is_read; 2], "{typo}: {text}");
+        let told =
+            ["does not read that configuration key", "(epoch 2)"].map(|words| text.contains(words));
+        assert!(text.contains(" killed") && told == [!is_read; 2], "{typo}: {text}");
     }
 }
 
@@ -147,7 +155,14 @@ fn a_restore_takes_files_of_another_that_its_target_can_start_from() {
     ] {
         let restore = format!("kind = 'restore', target = '{target}', from = '{from}', at = '9s'");
         let (text, _) = run(design, "", &[&restore]);
-        assert!(text.contains(if strikes { "is restored" } else { "names nobody else" }), "{text}");
+        assert!(
+            text.contains(if strikes {
+                "restored from a copy"
+            } else {
+                "matches no other process"
+            }),
+            "{text}"
+        );
     }
 }
 
@@ -156,9 +171,9 @@ fn what_could_have_no_effect_is_refused() {
     let picked = "kind = 'kill', target = 'zk-majority', pick = 'first', at = '1s', for = '1s'";
     for (design, fault, why) in [
         (DATABASES, command("1s", "database-damage db3"), "expected no arguments"),
-        (DATABASES, command("1s", "database-demote db1 db1"), "cannot copy itself"),
-        (PAIR, command("1s", "haadmin-failover -forcefence"), "with automatic failover"),
-        (PAIR, picked.to_string(), "`pick` chooses nobody"),
+        (DATABASES, command("1s", "database-demote db1 db1"), "cannot replicate from itself"),
+        (PAIR, command("1s", "haadmin-failover -forcefence"), "when automatic failover is enabled"),
+        (PAIR, picked.to_string(), "`pick` has no effect"),
     ] {
         let (text, status) = run(design, "", &[&fault]);
         assert!(status == 2 && text.contains(why), "{text}");
@@ -166,7 +181,7 @@ fn what_could_have_no_effect_is_refused() {
     let (folder, early) = (Folder::new(), command("0s", "haadmin-failover"));
     let early = folder.file("early.toml", &format!("fault = [{{{early}}}]"));
     let (_, why, _) = outcome(&["run", "builtin/architectures/stock-qjm.toml", "--under", &early]);
-    assert!(why.contains("brings a design up"), "{why}");
+    assert!(why.contains("is part of start-up"), "{why}");
 }
 
 #[test]
@@ -176,7 +191,10 @@ fn nothing_runs_on_a_dark_host_and_nobody_there_is_busiest() {
     let format = command("9s", "namenode-initialize-shared-edits nn1");
     let restart = "kind = 'restart', target = 'nn1', at = '20s', down = '1s'";
     let (text, _) = run(PAIR, "", &[&dark("nn1", "5s"), &format, restart]);
-    assert!(text.contains("nobody was there") && text.contains("waits for its host"), "{text}");
+    assert!(
+        text.contains("no process was available") && text.contains("waiting for the host"),
+        "{text}"
+    );
     let [first, second] = ["10s", "15s"].map(|at| dark("busiest-metastore", at));
     let (text, _) = run(DATABASES, "", &[&first, &second]);
     assert!(text.contains("× hms1") && text.contains("× hms2"), "{text}");

@@ -45,7 +45,10 @@ fn a_sweep_and_a_screening() {
     let knob = "config.hdfs.dfs.client.failover.sleep.base.millis = 500";
     let pair = folder.file("pair.toml", &format!("include = '{pair}'\n{knob}\n{KILL}"));
     let ranked = whole_and_merged_agree(&folder, &format!("sweep {pair} --runs 4 --screen"), None);
-    assert!(ranked.contains("sleep.base") && ranked.contains("no knob moved it"), "{ranked}");
+    assert!(
+        ranked.contains("sleep.base") && ranked.contains("no parameter had an effect"),
+        "{ranked}"
+    );
 }
 
 #[test]
@@ -63,7 +66,11 @@ fn a_screening_turns_a_key_where_it_is_overridden() {
         assert_eq!(status, 0, "{why}");
         let knobs = ranked.lines().filter(|line| line.contains(KEY));
         let knobs: Vec<Vec<_>> = knobs.map(|line| line.split_whitespace().collect()).collect();
-        assert_eq!(knobs[0][1..], [&own, "0..20000", "more", "is", "longer"], "{ranked}");
+        assert_eq!(
+            knobs[0][1..],
+            [&own, "0..20000", "increases", "with", "the", "value"],
+            "{ranked}"
+        );
         assert_eq!(knobs[1..], *others, "{ranked}");
     }
 }
@@ -106,7 +113,7 @@ fn a_part_stores_what_it_finds() {
     let (claim, file) = said.trim().split_once("\n  hadr replay ").expect(&said);
     assert!(claim.contains("\nrole/standby-outlives: "), "{said}");
     let (judged, ..) = outcome(&["replay", file]);
-    assert!(judged.contains("role/standby-outlives breaks; same run"), "{judged}");
+    assert!(judged.contains("role/standby-outlives is violated; same run"), "{judged}");
 }
 
 #[test]
@@ -117,7 +124,7 @@ fn a_score_goes_on_from_what_these_models_have_found_and_no_others() {
     let score = format!("{score} --out {}", folder.path("").display());
     let score = || outcome(&score.split(' ').collect::<Vec<_>>());
     let (table, searched, _) = score();
-    assert!(table.contains("1 of 1") && searched.contains("under root 0"), "{table}{searched}");
+    assert!(table.contains("1 of 1") && searched.contains("base seed 0"), "{table}{searched}");
     assert_eq!(score(), (table.clone(), String::new(), 0));
     folder.file("plants.json", &folder.read("plants.json").replace(",hdfs", ",hdfs0"));
     assert_eq!(score(), (table, searched, 0));
@@ -130,11 +137,11 @@ fn a_score_counts_no_fault_of_the_design_for_a_plant() {
     let score = "fuzz scenarios/fuzz/hdfs-data-rare-beats.toml --score HDFS-1972 --seed 6";
     let score = format!("{score} --roots 1 --runs 256 --out {}", folder.path("").display());
     let (table, searched, _) = outcome(&score.split(' ').collect::<Vec<_>>());
-    assert!(searched.contains("need not be the plant's doing"), "{searched}");
+    assert!(searched.contains("injected bug may not be the cause"), "{searched}");
     assert!(table.contains("0 of 1"), "{table}");
     let file = searched.split('"').find(|word| word.ends_with(".toml")).expect(&searched);
     let stored = folder.read(file).replace("\n# ", " ");
-    assert!(stored.contains("need not be the plant's doing"), "{stored}");
+    assert!(stored.contains("injected bug may not be the cause"), "{stored}");
 }
 
 #[test]
@@ -167,7 +174,7 @@ fn the_first_of_two_faults_strikes_at_a_step_too() {
 fn a_kind_that_is_asked_for_is_drawn_by_each_part_too() {
     let search = "fuzz scenarios/fuzz/hdfs-ha.toml --runs 48 --leg 16 --also restore,typo";
     let told = whole_and_merged_agree(&Folder::new(), search, None);
-    assert!(told.contains("\nrestore ") && told.contains("\ntypo "), "{told}");
+    assert!(told.contains("\nrestore ") && told.contains("\nmisconfigure "), "{told}");
 }
 
 /// A campaign that writes to `out`, and has finished two runs.
@@ -204,7 +211,7 @@ fn what_was_stopped_passes_no_gate_and_is_not_judged_by_old_objectives() {
     }
     assert!(folder.read("junit.xml").contains("type=\"inconclusive\""));
     let (_, said, _) = outcome(&["compare", &design("1ms"), "--runs", "2", "--out", out]);
-    assert!(!said.contains("runs are known"), "{said}");
+    assert!(!said.contains("runs already completed"), "{said}");
 }
 
 #[test]
@@ -240,7 +247,7 @@ fn a_campaign_that_was_killed_goes_on() {
         let (mut first, kept) = (under_way(&folder, &words), folder.path("out/finished.jsonl"));
         first.kill().and_then(|()| first.wait()).expect("it is ours");
 
-        assert!(outcome(&words).1.contains("known from an interrupted campaign"), "{command}");
+        assert!(outcome(&words).1.contains("resuming an interrupted campaign"), "{command}");
         let resumed = folder.read(file);
         assert!(!kept.exists() && !outcome(&words).1.contains("interrupted"));
         assert_eq!(resumed, folder.read(file));

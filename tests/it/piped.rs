@@ -83,15 +83,15 @@ fn as_server(role: &str) -> String {
 fn a_program_that_fails_is_bad_input_and_what_it_was_told_is_said() {
     let folder = tempfile::tempdir().expect("a folder");
     for (role, said) in [
-        ("ends", "false`: it "),
-        ("sleeps", "expected at most"),
-        ("misspells", "never was a connection \"keper\""),
+        ("ends", &["false` failed: it exited", "false` failed: cannot write to its"][..]),
+        ("sleeps", &["exceeds the limit"]),
+        ("misspells", &["unknown connection \"keper\""]),
     ] {
         let fuzz = Fuzz::of(DESIGN).with(SYSTEM).set(&as_server(role)).findings_in(folder.path());
         let found = fuzz.runs(1).check();
         let Err(Finding::BadInput(why)) = found else { panic!("{role}: {found:?}") };
-        assert!(why.starts_with("the program `sh -c ") && why.contains("it was told: {"), "{why}");
-        assert!(why.contains(said), "{why}");
+        assert!(why.starts_with("the program `sh -c ") && why.contains("last input: {"), "{why}");
+        assert!(said.iter().any(|cause| why.contains(cause)), "{why}");
     }
 }
 
@@ -132,7 +132,7 @@ fn what_a_program_has_started_ends_with_it() {
 
 #[test]
 fn who_never_serves_does_not_pass() {
-    let what = "lease-write has never served anybody".to_string();
+    let what = "lease-write never served a request".to_string();
     assert_eq!(open("idles").finish().verdict(), Verdict::Inconclusive(vec![Gap::Unseen { what }]));
 }
 

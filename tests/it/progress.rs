@@ -26,8 +26,8 @@ fn a_terminal_is_told_how_many_runs_are_done_and_how_long_the_rest_takes() {
         return;
     }
     let quiet = shown("--quiet");
-    assert!(!quiet.contains("to go"), "{quiet}");
+    assert!(!quiet.contains("remaining"), "{quiet}");
     let told = shown("");
     let (_, rest) = told.split_once("/40 runs, ").unwrap_or_else(|| panic!("no bar: {told}"));
-    assert!(rest.starts_with(char::is_numeric) && rest.contains("s to go"), "{told}");
+    assert!(rest.starts_with(char::is_numeric) && rest.contains("s remaining"), "{told}");
 }

@@ -340,7 +340,8 @@ fn a_command_for_all_of_a_role_reaches_only_its_target() {
         let sets = [&sets[..], &["run.stability=3m", "run.horizon=4m"]].concat();
         let case = Case::load("sites/active-active/base", &sets).expect("a committed scenario");
         let lines = case.open(0, Watch { story: true, ..Watch::default() }).finish().timeline;
-        let copied = lines.into_iter().filter(|line| line.what.starts_with("the copy is as"));
+        let copied =
+            lines.into_iter().filter(|line| line.what.contains("changed paths; the target is"));
         copied.map(|line| line.who).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>()
     };
     assert_eq!(copies("distcp"), ["distcp1", "distcp2"]);
@@ -353,5 +354,5 @@ fn a_balancer_of_a_misspelt_group_is_refused() {
     let sets = ["topology.roles.impala-proxy.1.group=remoet"];
     let (scenario, registry) = site_loss("sites/queries-follow-to-another-site", &sets);
     let refusal = Session::open(scenario, registry, 0, Watch::default()).err();
-    assert!(refusal.is_some_and(|why| why.contains("no impalad behind it")));
+    assert!(refusal.is_some_and(|why| why.contains("add at least one impalad")));
 }

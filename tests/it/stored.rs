@@ -51,7 +51,8 @@ fn a_run_whose_scenario_has_changed_is_not_the_same_as_todays() {
 fn bounds_do_not_hold_of_what_never_ended_or_never_began() {
     let folder = Folder::new();
     let idle = KILL.replace("at = '1s'", "on = { mark = 'zk/reconfiguring' }");
-    for (fault, why) in [(KILL, "was not measured"), (&idle, "did a fault strike")] {
+    for (fault, why) in [(KILL, "was not measured"), (&idle, "no fault was injected with any seed")]
+    {
         let expect = "[expect]\nseeds = 1\nverdict = 'any'\nphases.detection = '< 1ms'";
         let text = format!("{ENSEMBLE}{WRITER}{fault}until = 'never'\n{expect}");
         let (text, told, status) = outcome(&["replay", &folder.file("a.toml", &text)]);
@@ -203,9 +204,9 @@ fn a_search_that_keeps_going_keeps_32_ways_to_break_a_property() {
     let search = ["fuzz", LOSES_A_WRITE, "--runs", "160", "--out", &out, "--keep-going"];
     assert!(outcome(&search[..6]).2 == 1 && !folder.path("out/unshrunk").exists());
     let (_, told, _) = outcome(&search);
-    assert!(told.contains("as they were drawn, 32 kept"), "{told}");
+    assert!(told.contains("before minimization: 32 saved"), "{told}");
     let (text, _, status) = outcome(&["replay", &format!("{out}/unshrunk")]);
-    assert_eq!((status, text.matches(" breaks; same run").count()), (1, 32), "{text}");
+    assert_eq!((status, text.matches(" is violated; same run").count()), (1, 32), "{text}");
 }
 
 #[test]
@@ -216,11 +217,13 @@ fn a_job_that_is_killed_while_it_shrinks_leaves_a_finding_and_the_next_one_repla
     let job = Command::new(env!("CARGO_BIN_EXE_hadr")).args(search).stderr(Stdio::piped()).spawn();
     let mut job = job.expect("it starts");
     let mut said = BufReader::new(job.stderr.take().expect("it is piped")).lines();
-    assert!(said.any(|line| line.is_ok_and(|line| line.ends_with("making its plan small"))));
+    assert!(
+        said.any(|line| line.is_ok_and(|line| line.ends_with("minimizing its fault schedule")))
+    );
     job.kill().and_then(|()| job.wait()).expect("it is ours");
-    let findings = || outcome(&["replay", &out]).0.matches(" breaks; same run").count();
+    let findings = || outcome(&["replay", &out]).0.matches(" is violated; same run").count();
     assert!(0 < findings());
-    assert_eq!(outcome(&search).0.matches(" faults, after ").count(), findings());
+    assert_eq!(outcome(&search).0.matches(": minimized to ").count(), findings());
 }
 
 /// More snapshots mend nothing, but take the faults of some plans off their moments.
@@ -232,7 +235,7 @@ fn a_plan_that_was_kept_as_drawn_is_not_mended_by_luck() {
     outcome(&["fuzz", &file, "--runs", "32", "--out", &out, "--keep-going"]);
     folder.file("a.toml", &format!("{design}\nconfig.zookeeper.snapCount = 4"));
     let (text, ..) = outcome(&["replay", &format!("{out}/unshrunk")]);
-    assert!(text.contains("is not mended") && !text.contains("ok   "), "{text}");
+    assert!(text.contains("is still violated") && !text.contains("ok   "), "{text}");
 }
 
 #[test]
@@ -243,7 +246,7 @@ fn a_merge_leaves_no_folder_with_some_of_the_plans() {
     outcome(&[&search[..], &["--out", &out]].concat());
     let (_, told, status) =
         outcome(&["merge", &format!("{out}/shard-1-of-1.jsonl"), "--out", &merged]);
-    assert!(status == 1 && told.contains("unshrunk/ beside each shard"), "{told}");
+    assert!(status == 1 && told.contains("unshrunk/ next to each shard"), "{told}");
     assert!(folder.path("out/unshrunk").exists() && !folder.path("merged/unshrunk").exists());
 }
 
@@ -292,6 +295,6 @@ fn a_finding_that_needs_no_plant_says_so_wherever_it_is_told() {
     let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
     let finding = folder.read(&file.expect("its name").path().to_string_lossy());
     for told in [text, finding, folder.read("junit"), folder.read("sarif")] {
-        assert!(told.contains("It need not be the plant"), "{told}");
+        assert!(told.contains("The injected bug may not be the cause"), "{told}");
     }
 }

@@ -32,9 +32,10 @@ fn a_later_write_does_not_cover_those_that_were_dropped() {
     let run: Value = serde_json::from_str(&text).expect(&why);
     let number = |after| -> u64 {
         let (_, rest) = text.split_once(after).expect(&text);
-        rest.split(|c: char| !c.is_ascii_digit()).next().unwrap().parse().unwrap()
+        u64::from_str_radix(rest.split(|c: char| !c.is_ascii_hexdigit()).next().unwrap(), 16)
+            .unwrap()
     };
-    let dropped = number("acknowledged up to ") - number("dropped everything after ");
+    let dropped = number("but writes up to zxid 0x") - number("truncated its log after zxid 0x");
     assert_eq!(run["services"]["zk-write"]["lost_acked"], dropped, "{text}");
 }
 
@@ -46,12 +47,12 @@ fn years_name_what_breaks_and_mark_what_they_did_not_see() {
     let hazards = folder.file("hazards.toml", &format!("[[hazard]]\n{hazard}"));
     let years = ["years", &design, "--hazards", &hazards, "--runs=2", "--out", &out];
     let (text, ..) = outcome(&years);
-    let line = text.lines().find(|line| line.starts_with("log/committed-survives breaks"));
+    let line = text.lines().find(|line| line.starts_with("log/committed-survives violated"));
     let command =
         line.and_then(|line| line.split_once(": hadr ")).expect(&text).1.replace('\'', "");
     assert!(outcome(&Vec::from_iter(command.split(' '))).0.contains("log/committed-survives"));
     let (text, ..) = outcome(&[&years[..], &["--set=run.horizon=15s"]].concat());
-    assert!(text.contains("below 99.") && text.contains("not seen *"), "{text}");
+    assert!(text.contains("below 99.") && text.contains("not observed *"), "{text}");
 }
 
 #[test]
@@ -62,12 +63,15 @@ fn a_sweep_tells_what_broke_and_what_never_struck() {
         |more: &[&str]| outcome(&[&["sweep", "--runs=1", "--out", &out, &design], more].concat());
     let over = "--over=config.zookeeper.forceSync=no,yes";
     let (text, _, status) = sweep(&[&blackout, over]);
-    assert!(status == 0 && text.contains("no: broken") && !text.contains("yes: broken"), "{text}");
+    assert!(
+        status == 0 && text.contains("no: violated") && !text.contains("yes: violated"),
+        "{text}"
+    );
     assert!(sweep(&[&blackout, "--screen"]).0.contains("log/committed-survives in "));
-    assert!(sweep(&[over]).1.contains("nothing fails"));
+    assert!(sweep(&[over]).1.contains("inject no faults"));
     let idle = BLACKOUT.replace("at = '25s'", "on = { mark = 'zk/reconfiguring' }");
     let (_, why, status) = sweep(&[&folder.file("two.toml", &(idle + BLACKOUT)), over]);
-    assert!(status == 3 && why.contains("never struck"), "{why}");
+    assert!(status == 3 && why.contains("was not injected"), "{why}");
 }
 
 #[test]
@@ -77,13 +81,13 @@ fn a_trace_has_the_fault_and_the_outage_where_they_were() {
     let trace =
         |more: &[&str]| outcome(&[&["trace", &design, "--under", &blackout], more].concat());
     let (text, ..) = trace(&[]);
-    let (before, _) = text.split_once("begin to fail").expect(&text);
+    let (before, _) = text.split_once("outage started").expect(&text);
     let event =
         |text: &str| text.lines().rfind(|line| line.contains('←')).unwrap().trim().to_string();
     assert!(event(before).starts_with("45."), "{}", event(before));
     let last = event(&text);
     let number = last.split_whitespace().nth(1).unwrap().trim_start_matches('#');
-    assert!(trace(&["--past", number]).0.contains("loses power"));
+    assert!(trace(&["--past", number]).0.contains("lost power"));
     assert_eq!(trace(&["--diff", &design]).2, 0, "both are under the disaster");
 }
 
@@ -93,7 +97,7 @@ fn who_finds_its_writes_on_its_own_side_does_not_know_what_is_lost() {
         concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/cases/database/two-primaries-write.toml");
     let (text, ..) = outcome(&["run", case, "--set=objectives=['lost_acked = 0']"]);
     assert!(
-        text.contains("not known: two still serve") && !text.contains("nothing lost"),
+        text.contains("unknown: two nodes still serve") && !text.contains("no data loss"),
         "{text}"
     );
 }
@@ -137,5 +141,5 @@ fn who_finds_its_writes_with_the_successor_has_lost_nothing() {
         ["architectures/database/mysql-async", "disasters/database/freeze-20s"]
             .map(|name| format!("{}/scenarios/{name}.toml", env!("CARGO_MANIFEST_DIR")));
     let (text, ..) = outcome(&["run", &design, "--under", &disaster, "--seed=21"]);
-    assert!(text.contains("divergence") && text.contains("nothing lost"), "{text}");
+    assert!(text.contains("divergence") && text.contains("no data loss"), "{text}");
 }

@@ -40,7 +40,10 @@ fn a_cluster_that_serves_does_not_answer_for_one_that_stays_away() {
     let faults = "fault = [{ kind = 'kill', target = 'zk4', at = '1s', until = 'tolerated' },
                            { kind = 'kill', target = 'zk5', at = '1s', until = 'tolerated' }]";
     let (text, status) = run(&[ENSEMBLES, &called("zk-write", ["a", "b"]), faults]);
-    assert!(status == 1 && text.contains("zk-write of zkclient2's group served nothing"), "{text}");
+    assert!(
+        status == 1 && text.contains("zk-write (in the group of zkclient2) served no requests"),
+        "{text}"
+    );
     let (text, status) = run(&[ENSEMBLES, &called("zk-write", ["a", "a"]), faults]);
     assert!(status == 0, "{text}");
 }
@@ -61,7 +64,7 @@ config.hdfs.dfs.ha.automatic-failover.enabled = false
 fn a_client_of_an_ensemble_that_is_not_there_is_refused() {
     let other = "topology.roles.namenode = { count = 1, group = 'c' }\n";
     let (text, status) = run(&[ENSEMBLES, other, &called("zk-write", ["a", "c"])]);
-    assert!(status == 2 && text.contains("no ZooKeeper server of its group"), "{text}");
+    assert!(status == 2 && text.contains("requires a ZooKeeper server in its group"), "{text}");
 }
 
 /// Reads are not judged while two lead one thing; two things have two leaders all the time.

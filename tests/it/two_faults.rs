@@ -27,8 +27,8 @@ fn the_end_of_a_kill_does_not_cut_a_restart_short() {
     let kill = "kind = 'kill', target = 'zk1', at = '5s', for = '20s'";
     let (text, _) =
         told(&[kill, "kind = 'restart', target = 'zk1', at = '10s', down = '99s'"], &[]);
-    assert_eq!(text.matches("zk1 is started again").count(), 1, "{text}");
-    assert!(text.contains("+104.000 zk1 started"), "{text}");
+    assert_eq!(text.matches("zk1 restarted").count(), 1, "{text}");
+    assert!(text.contains("+104.000 s zk1 started"), "{text}");
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn who_was_about_to_start_again_starts_with_its_host() {
     let moves = "kind = 'new-address', target = 'nn1', at = '5s', for = '1s'";
     let (text, _) =
         told(&[moves, "kind = 'power-loss', target = 'nn1', at = '5.01s', for = '5s'"], &[]);
-    assert!(text.contains("+65.010 nn1 started"), "{text}");
+    assert!(text.contains("+65.010 s nn1 started"), "{text}");
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn of_two_crash_points_at_one_passage_both_strike() {
         format!("kind = 'power-loss', for = '9s', {at}"),
     );
     let (text, _) = told(&[&kill, &dark], &[]);
-    assert!(text.contains("+69.000 jn1 started"), "{text}");
+    assert!(text.contains("+69.000 s jn1 started"), "{text}");
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn a_harmless_fault_between_rare_requests_keeps_no_objective() {
     ];
     assert_eq!(told(&[down], &sets).1, 1);
     let (text, status) = told(&[down, harmless], &sets);
-    assert!(status == 3 && text.contains("nobody was served between two outages"), "{text}");
+    assert!(status == 3 && text.contains("no request succeeded between two outages"), "{text}");
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn the_longest_silence_need_not_be_in_the_longest_outage() {
     let stops = [(10, 40), (150, 3), (175, 3), (200, 3)]
         .map(|(at, s)| format!("kind = 'stop', target = 'namenode', at = '{at}s', for = '{s}s'"));
     let (text, _) = told(&stops.each_ref().map(String::as_str), &[]);
-    assert!(text.contains("RTO 53.") && text.contains("silence 40."), "{text}");
+    assert!(text.contains("RTO 53.") && text.contains("ack gap up to 40."), "{text}");
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn an_onset_that_jitter_leaves_behind_is_told_as_that() {
     let kill = "kind = 'kill', target = 'active-namenode', at = '10s', until = 'never'";
     let sets = ["run.jitter=60s", "run.measure_from=10s"];
     let (text, status) = told(&[kill], &sets);
-    assert!(status == 3 && text.contains("jitter does not move run.measure_from"), "{text}");
+    assert!(status == 3 && text.contains("run.measure_from is before the first fault"), "{text}");
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn runs_with_two_holders_are_counted_whichever_tablet_has_them() {
     let folder = Folder::new();
     let out = folder.path("out").display().to_string();
     let (text, ..) = outcome(&["compare", case, "--runs=4", "--out", &out]);
-    let splits = |seed: &&str| outcome(&["run", case, "--seed", seed]).0.contains("dual belief");
+    let splits = |seed: &&str| outcome(&["run", case, "--seed", seed]).0.contains("dual active");
     let runs = ["0", "1", "2", "3"].into_iter().filter(splits).count();
     assert!(text.contains(&format!("{runs}/4 runs")), "{runs}: {text}");
 }

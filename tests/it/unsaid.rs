@@ -13,7 +13,7 @@ fn who_expects_something_expects_a_pass_unless_it_says_otherwise() {
         let text =
             format!("objectives = ['rto < 1ms']\n{SMALL}{KILL}[expect]\nseeds = 1\n{verdict}");
         let (told, _, status) = outcome(&["replay", &folder.file("a.toml", &text)]);
-        (status, told.contains("expected the verdict passed, it is violated: "))
+        (status, told.contains("expected verdict passed, found violated: "))
     };
     let verdicts = ["", "verdict = 'violated'", "verdict = 'any'"];
     assert_eq!(verdicts.map(replay), [(1, true), (0, false), (0, false)]);
@@ -47,7 +47,7 @@ fn who_is_quiet_says_what_went_wrong() {
     for command in [&["run"][..], &sweep] {
         let (told, why, status) = outcome(&[command, &[&file, "--quiet"]].concat());
         assert_eq!((told.as_str(), status), ("", 1), "{why}");
-        assert!(why.starts_with("violated: ") && why.contains("\nrepeat it: hadr "), "{why}");
+        assert!(why.starts_with("violated: ") && why.contains("\nreproduce: hadr "), "{why}");
     }
 }
 
@@ -60,10 +60,13 @@ fn what_a_design_keeps_against_what_is_set_over_it_is_listed() {
     let mine = folder.file("mine.toml", &format!("[config.hdfs]\n{roll} = 9"));
     let told = |more: &[&str]| outcome(&[&more[..1], &[&*design], &more[1..]].concat()).1;
     let laid = told(&["run", "--set", &format!("config=@{mine}")]);
-    assert!(laid.contains(&format!("not yours: {tail} = 5")) && !laid.contains(roll), "{laid}");
+    assert!(
+        laid.contains(&format!("(not in your file): {tail} = 5")) && !laid.contains(roll),
+        "{laid}"
+    );
     let (over, out) = (format!("config.hdfs.{tail}=1,2"), folder.path("out").display().to_string());
     let turned = told(&["sweep", "--over", &over, "--runs", "1", "--out", &out]);
-    assert!(turned.contains(&format!("unless you name it: override.nn1.{tail}")), "{turned}");
+    assert!(turned.contains(&format!("override.nn1.{tail} takes precedence")), "{turned}");
     assert_eq!(told(&["run", "--set", &format!("config.hdfs.{roll}=8")]), "");
 }
 
@@ -76,7 +79,7 @@ fn a_sweep_counts_the_failovers_that_nobody_needed() {
     let over = "config.hdfs.ha.zookeeper.session-timeout.ms=5000,20000";
     let out = folder.path("out").display().to_string();
     let (text, ..) = outcome(&["sweep", &case, "--over", over, "--runs", "2", "--out", &out]);
-    let (_, table) = text.split_once("failovers in a run\n").expect("they differ");
+    let (_, table) = text.split_once("Failovers per run\n").expect("they differ");
     let rows: Vec<Vec<&str>> = table.lines().map(|row| row.split_whitespace().collect()).collect();
     assert_eq!(rows[1..3], [["5000", "12", "12", "12"], ["20000", "0", "0", "0"]], "{text}");
     assert!(folder.read("out/failovers.svg").contains("20000"));
@@ -90,12 +93,12 @@ fn what_would_be_dropped_or_overwritten_is_refused() {
     let sweep = format!("sweep {file} --out {out} --over fault.0.for=2s,9s");
     let over = "fault=[{kind='kill',target='nn1',until='never',on={over='others',nth=2}}]";
     for (command, says) in [
-        (format!("run {file} --under {disaster}"), "faults of its own"),
-        (format!("run {file} --set {over}"), "leave nth and by out"),
+        (format!("run {file} --under {disaster}"), "already defines faults"),
+        (format!("run {file} --set {over}"), "`nth` and `by` do not apply"),
         (format!("run {file} --set cpu.slower=5000"), "a factor from 0 to 4294"),
-        (format!("trace {file} -o {file}"), "would replace"),
-        (format!("{sweep} --set fault.0.for=1s"), "both set and turned"),
-        (format!("{sweep} --over network.rack.loss=0.01..0.5"), "no whole number"),
+        (format!("trace {file} -o {file}"), "would overwrite"),
+        (format!("{sweep} --set fault.0.for=1s"), "both --set and --over"),
+        (format!("{sweep} --over network.rack.loss=0.01..0.5"), "not an integer"),
         (format!("{sweep} --runs {}", 1_u64 << 63), "--runs"),
     ] {
         let (_, why, status) = outcome(&Vec::from_iter(command.split(' ')));

@@ -24,15 +24,20 @@ fn validate(scenario: &str, line: &str, sets: &[&str]) -> (String, i32) {
 fn a_drill_is_not_confirmed_by_what_was_not_seen() {
     let (late, dead) = ("fault.0.at=1h", "fault.0.for=1h");
     for (line, set, status, says) in [
-        (r#"{"outcomes": {"recovered": true}}"#, late, 3, "in 6 of them no fault struck"),
+        (r#"{"outcomes": {"recovered": true}}"#, late, 3, "in 6 of them faults were skipped"),
         (r#"{"outcomes": {"lost": false}}"#, dead, 3, "0 of 0 runs"),
         (r#"{"outcomes": {"lost": false}}"#, "workload.0.service=hdfs-meta-read", 3, "0 of 0 runs"),
         (r#"{"clients_s": {"hdfs-meta-write": ["never"]}}"#, dead, 0, "agrees"),
         (r#"{"clients_s": {"hdfs-meta-write": [55]}}"#, dead, 1, "never"),
         (r#"{"outage_s": "never"}"#, dead, 0, "agrees"),
-        (r#"{"outage_s": "never", "watched_s": 9}"#, dead, 0, "\nwatched for 9 s\n"),
-        (r#"{"outage_s": "never", "outcomes": {"recovered": true}}"#, dead, 1, "in: recovered"),
-        (r#"{"outage_s": "never", "watched_s": 7200}"#, dead, 2, "lengthen run.horizon"),
+        (r#"{"outage_s": "never", "watched_s": 9}"#, dead, 0, "\nobserved for 9 s\n"),
+        (
+            r#"{"outage_s": "never", "outcomes": {"recovered": true}}"#,
+            dead,
+            1,
+            "that disagree: recovered",
+        ),
+        (r#"{"outage_s": "never", "watched_s": 7200}"#, dead, 2, "increase run.horizon"),
         (r#"{"outage_s": "never"}"#, "workload=[]", 2, "no [[workload]]"),
         (r#"{"outcomes": {"exited/zkfc": false}}"#, dead, 2, "has no zkfc"),
     ] {
@@ -56,7 +61,7 @@ fn an_ensemble_that_is_lost_before_it_has_served_does_not_pass_unnoticed() {
         let warm_up = format!("--set=run.warm_up={warm_up}");
         let load = format!("--set=workload=[{{service='zk-write',clients=1,{calls}}}]");
         let (text, why, status) = outcome(&["run", &design, &warm_up, &load]);
-        let says_so = text.contains("zk-write was not up before the fault");
+        let says_so = text.contains("zk-write was not available before the fault");
         assert_eq!((says_so, status), (is_cold, if is_cold { 3 } else { 0 }), "{text}{why}");
     }
 }
@@ -102,8 +107,8 @@ fn runs_that_the_horizon_ends_rank_no_knob() {
     let (dead, out) = ("fault.0.for=1h", folder.path("out").display().to_string());
     let (text, ..) =
         outcome(&["sweep", &design, "--screen", "--runs", "3", "--set", dead, "--out", &out]);
-    assert!(text.contains("RTO of hdfs-meta-write: no knob moved it"), "{text}");
-    assert!(text.contains("6 runs ended before it was known"), "{text}");
+    assert!(text.contains("RTO of hdfs-meta-write: no parameter had an effect"), "{text}");
+    assert!(text.contains("6 runs ended before this could be measured"), "{text}");
 }
 
 #[test]
@@ -128,12 +133,12 @@ fn a_fault_before_the_design_is_up_tells_nothing() {
     };
     let (text, _, status) = sweep(&["--over", "run.warm_up=0s,20s"]);
     assert!(
-        status == 3 && text.contains("  0s: in 2 runs no fault struck, or too early"),
+        status == 3 && text.contains("  0s: in 2 runs faults were skipped or mistimed"),
         "{text}"
     );
     assert!(!text.contains("20s: in"), "{text}");
     let (text, _, status) = sweep(&["--screen", "--set", "run.warm_up=0s"]);
-    assert!(status == 3 && text.contains("no knob moved it"), "{text}");
+    assert!(status == 3 && text.contains("no parameter had an effect"), "{text}");
 }
 
 #[test]
@@ -146,7 +151,7 @@ fn of_three_knobs_two_go_down_the_map() {
     words.extend(knobs.iter().flat_map(|knob| ["--over", *knob]));
     outcome(&words);
     let map = folder.read("out/rto-hdfs-meta-write.svg");
-    for label in ["down: fault.0.for · fault.0.at", "2s · 5s", "20s · 6s"] {
+    for label in ["rows: fault.0.for · fault.0.at", "2s · 5s", "20s · 6s"] {
         assert!(map.contains(label), "{label}: {map}");
     }
 }

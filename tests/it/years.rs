@@ -175,9 +175,9 @@ fn what_makes_no_years_is_refused() {
         ("", hazard("0s", "1m", 0), "line 5"),
         ("", hazard("9d", "8d", 0), "expected 1s to 7d"),
         ("", hazard("9d", "1m", 101), "expected 0 to 100"),
-        ("", hazard("1h", "2h", 0), "more than one place is down"),
-        ("", "hazard = []".to_string(), "no hazard finds a place"),
-        (KILL, hazard("9d", "1m", 0), "without faults of its own"),
+        ("", hazard("1h", "2h", 0), "more than one failure domain is down"),
+        ("", "hazard = []".to_string(), "no hazard matches a failure domain"),
+        (KILL, hazard("9d", "1m", 0), "expected a design without faults"),
     ] {
         let design = folder.file("design.toml", &format!("{SMALL}{faults}"));
         let hazards = folder.file("hazards.toml", &hazards);

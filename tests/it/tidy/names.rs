@@ -126,7 +126,10 @@ fn everything_that_a_scenario_can_name_is_listed_with_its_meaning() {
     ] {
         let told = listed(what);
         for (name, meaning) in rows {
-            let line = told.lines().find(|line| line.split("  ").any(|cell| cell.trim() == name));
+            let row =
+                |name| told.lines().find(|line| line.split("  ").any(|cell| cell.trim() == name));
+            let standard = row(name).and_then(|line| line.split("  alias of ").nth(1));
+            let line = row(standard.unwrap_or(name));
             if meaning.is_empty() || !line.is_some_and(|line| line.ends_with(meaning)) {
                 wrong.push(format!("hadr list {what} does not explain {name}"));
             }
