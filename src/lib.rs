@@ -13,6 +13,8 @@ pub mod engine;
 pub mod faults;
 pub mod history;
 pub mod measure;
+#[doc(hidden)]
+pub mod mutations;
 pub mod oracle;
 pub mod protocols;
 pub mod report;

@@ -15,6 +15,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Interface, Port, Slot, Tag, Timer, Turn};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `kRpcNegotiationTimeoutMs`: until then a connection is there, or it failed.
 const NEGOTIATION_MAX: SimDuration = SimDuration::from_secs(3);
@@ -129,7 +130,7 @@ struct Link<S: Service> {
 impl<S: Service> Link<S> {
     /// So many rounds are over; behind the last one the calls leave that have waited.
     fn negotiate(&mut self, rounds: u8, ctx: &mut Ctx<'_>) {
-        if rounds < NEGOTIATION_ROUNDS {
+        if mutation!("kudu/no-negotiation", rounds < NEGOTIATION_ROUNDS, false) {
             return ctx.send::<Krpc<S>>(self.conn, Packet::Negotiate(rounds + 1));
         }
         ctx.cancel(self.limit.take().unwrap_or(Timer::NONE));

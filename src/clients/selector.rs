@@ -6,12 +6,17 @@
 //! 100 ms. Measured: two connects of 20 s end after 40.04 s, two reads of 60 s after 120.13 s.
 
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 const SLACK_MAX: SimDuration = SimDuration::from_millis(100);
 
 /// When a wait of `span` for a silent socket is over.
 pub fn given_up_after(span: SimDuration) -> SimDuration {
-    span.saturating_add(span.scaled(1, 1_000).min(SLACK_MAX))
+    span.saturating_add(mutation!(
+        "ipc/no-timer-slack",
+        span.scaled(1, 1_000).min(SLACK_MAX),
+        SimDuration::ZERO
+    ))
 }
 
 #[cfg(test)]

@@ -37,6 +37,7 @@ use super::trace::Letter;
 use super::trigger::{MarkHit, Passed, Triggers};
 use super::volume::{AnyFile, Volume};
 use crate::collections::OrdMap;
+use crate::mutation;
 
 /// What became of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -460,7 +461,9 @@ impl Core {
     pub(super) fn refresh_waits(&mut self, process: ProcessId) {
         let state = &self.processes[process.index()];
         let frozen = self.net.hosts[state.host.index()].frozen;
-        self.waits[process.index()] = state.stopped || frozen || !state.parked.is_empty();
+        self.waits[process.index()] = mutation!("engine/ignore-sigstop", state.stopped, false)
+            || frozen
+            || !state.parked.is_empty();
     }
 
     pub(super) fn park(&mut self, process: ProcessId, parked: Parked) {

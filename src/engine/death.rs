@@ -12,6 +12,7 @@ use super::dice::{Purpose, Words, weather};
 use super::event::Event;
 use super::id::{EventId, HostId, ProcessId};
 use super::time::SimDuration;
+use crate::mutation;
 
 const POWER_LOSS: Purpose = Purpose::named("engine/power-loss");
 
@@ -23,7 +24,7 @@ impl Core {
         if !state.alive || state.dying {
             return false;
         }
-        if state.teardown.is_zero() {
+        if mutation!("engine/instant-teardown", state.teardown.is_zero(), true) {
             self.end_process(process, Life::Killed, false);
             return true;
         }

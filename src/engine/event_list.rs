@@ -13,6 +13,7 @@ use std::hint::select_unpredictable;
 use super::id::EventId;
 use super::stacks::{Stack, Stacks};
 use super::time::SimTime;
+use crate::mutation;
 
 const DIGIT_BITS: u32 = 6;
 const DIGITS: usize = 64;
@@ -523,7 +524,9 @@ impl<E: Copy> EventList<E> {
     }
 
     fn sort_bottom(&mut self) {
-        self.bottom.sort_unstable_by_key(|entry| Reverse(*entry));
+        if !mutation!("engine/unsorted-bucket") {
+            self.bottom.sort_unstable_by_key(|entry| Reverse(*entry));
+        }
     }
 
     /// Of a bucket whose times differ in so many bits. `fresh` is empty, and lends its room.

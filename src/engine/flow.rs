@@ -11,6 +11,7 @@ use super::id::{EventId, FlowId, HostId, ProcessId};
 use super::time::{SimDuration, SimTime};
 use super::wire::{Crossing, UNLIMITED_BYTES_S, WHOLE, Wire};
 use crate::collections::OrdMap;
+use crate::mutation;
 
 /// What a flow tells the process that started it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -147,7 +148,7 @@ impl Core {
             let [from, to] = flow.hosts;
             flow.crossings = self.net.crossings(from, to);
             let stalled = !self.net.open_both_ways(from, to);
-            if stalled != flow.stalled {
+            if mutation!("engine/flow-ignores-partition", stalled != flow.stalled, false) {
                 (flow.stalled, flow.moved_by) = (stalled, self.event);
                 turned.push((flow.owner, flow.id, stalled));
             }

@@ -10,6 +10,7 @@ use super::dice::{Address, Noise, Purpose};
 use super::disk::DiskOptions;
 use super::distributions::log_normal;
 use super::time::{SimDuration, SimTime};
+use crate::mutation;
 
 const CONTENTION: Purpose = Purpose::named("engine/contention");
 
@@ -182,7 +183,11 @@ impl Cores {
     fn draw(&mut self, median: SimDuration, spread_ppm: u64) -> SimDuration {
         self.draws += 1;
         let median = median.scaled(self.contention.factor_ppm, 1_000_000);
-        log_normal(median, spread_ppm, self.noise.at(self.draws))
+        mutation!(
+            "engine/uniform-slowdown",
+            log_normal(median, spread_ppm, self.noise.at(self.draws)),
+            median
+        )
     }
 }
 

@@ -11,6 +11,7 @@ use super::limits::GRANTS_AT_ONCE_MAX;
 use super::process::{Input, Tag};
 use super::time::SimTime;
 use super::world::World;
+use crate::mutation;
 
 #[derive(Clone, Copy)]
 struct Waiter {
@@ -66,7 +67,8 @@ impl ResourceState {
     /// Takes it, if it is free and nobody is before.
     #[inline(always)]
     pub(super) fn take(&mut self, shared: bool) -> bool {
-        let is_free = self.queue.is_empty() && self.admits(shared);
+        let is_free =
+            mutation!("ipc/unlimited-handlers", self.queue.is_empty() && self.admits(shared), true);
         if is_free {
             self.admit(shared);
         }

@@ -11,6 +11,7 @@ pub use super::directory::FileName;
 use super::directory::{Directory, Habit, Place};
 use super::log::Log;
 use super::time::{SimDuration, SimTime};
+use crate::mutation;
 
 /// How long a change stays in memory alone if nobody syncs it: Linux writes back what has been
 /// dirty for 30 s (`dirty_expire_centisecs`), and looks every 5 s (`dirty_writeback_centisecs`).
@@ -111,7 +112,7 @@ impl File {
     #[inline]
     fn synced(&mut self, covered: Coverage) {
         self.bytes_unsynced = self.bytes_unsynced.saturating_sub(covered.bytes);
-        if self.version == covered.version {
+        if mutation!("engine/sync-not-durable", self.version == covered.version, false) {
             let records = self.data.len();
             self.synced = self.synced.max(covered.records.min(records));
             self.platter = None;

@@ -10,6 +10,7 @@
 //! Left out: sync groups, weights of scripts, owners (priority 255).
 
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 /// `VRRP_PRIO_STOP`: whoever had the address gives it up.
 pub const STOP: u8 = 0;
@@ -152,7 +153,7 @@ impl Instance {
     /// Somebody has the address.
     fn heard(&mut self, theirs: u8) -> Vec<Effect> {
         let Options { priority: mine, preempts, preempt_delay, .. } = self.options;
-        let is_less = theirs < mine && preempts;
+        let is_less = mutation!("keepalived/no-preemption", theirs < mine && preempts, false);
         let starts = is_less && !preempt_delay.is_zero() && self.preemption == Preemption::None;
         if starts {
             self.preemption = Preemption::Waits;

@@ -1,6 +1,5 @@
 //! The integration tests, one binary.
 
-mod ablations;
 mod bill;
 mod campaign_smoke;
 mod cases;
@@ -32,6 +31,7 @@ mod look;
 mod manual;
 mod mended;
 mod metastore;
+mod mutations;
 mod observers;
 mod operators;
 mod parts;

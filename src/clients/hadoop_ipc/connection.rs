@@ -18,6 +18,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Port, Slot, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 const PAUSE: Purpose = Purpose::named("ipc/connect-pause");
 
@@ -297,7 +298,8 @@ impl<P: RpcInterface> Connection<P> {
                 let word = ctx.dice(PAUSE, self.serial << 32 | u64::from(failures)).first();
                 retry.pause(failures, word)
             }
-            None => (failures < policy.max_retries).then_some(policy.retry_interval),
+            None => (mutation!("ipc/no-connect-retry", failures < policy.max_retries, false))
+                .then_some(policy.retry_interval),
         };
         let Some(pause) = pause else { return self.fail_head(failure) };
         let timer = self.arm(pause, TimerKind::Pause, ctx);
@@ -414,7 +416,11 @@ impl<P: RpcInterface> Connection<P> {
         // at the socket.
         let policy = &self.key.policy;
         reader.silent += policy.socket_timeout();
-        if !policy.rpc_timeout.is_zero() && policy.rpc_timeout <= reader.silent {
+        if mutation!(
+            "ipc/no-rpc-timeout",
+            !policy.rpc_timeout.is_zero() && policy.rpc_timeout <= reader.silent,
+            false
+        ) {
             if let Some(conn) = self.conn.take() {
                 ctx.close(conn);
             }

@@ -14,6 +14,7 @@ use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Gate, Port, Resource, Tag};
+use crate::mutation;
 
 /// Where the answer to a call goes. Kept by whoever postpones it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -154,7 +155,9 @@ impl<P: RpcInterface> IpcServer<P> {
 
     #[inline(always)]
     fn is_too_long(&self, request: &P::Request) -> bool {
-        self.data_length_max.is_some_and(|max| max < u64::from(P::request_bytes(request)))
+        self.data_length_max.is_some_and(|max| {
+            mutation!("ipc/no-length-limit", max < u64::from(P::request_bytes(request)), false)
+        })
     }
 
     /// A call waits for a handler; again, if one has put it off.

@@ -20,6 +20,7 @@ use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 use driver::Driver;
 use wire::{MySql, Packet, Reply, Statement};
 
@@ -206,7 +207,9 @@ impl Pool {
         ctx.send::<MySql>(conn, Packet::Query(statement, count));
         let (limit, kind) = (self.options.driver.read_max, self.options.base_kind + READ);
         let lent = self.lent.iter_mut().find(|lent| lent.entry.conn == conn);
-        if let Some(lent) = lent.filter(|_| limit != SimDuration::MAX) {
+        if let Some(lent) =
+            lent.filter(|_| mutation!("hms/no-socket-timeout", limit != SimDuration::MAX, false))
+        {
             lent.read = ctx.arm(limit, Tag::with(kind, lent.entry.number));
         }
     }
@@ -239,7 +242,12 @@ impl Pool {
 
     /// `ConcurrentBag.borrow`: the thread's own, or else the first that was made.
     fn take_idle(&mut self, last: Option<Conn>) -> Option<Idle> {
-        let rank = |idle: &Idle| (Some(idle.entry.conn) != last, idle.entry.number);
+        let rank = |idle: &Idle| {
+            (
+                mutation!("hms/no-connection-affinity", Some(idle.entry.conn) != last, true),
+                idle.entry.number,
+            )
+        };
         let (at, _) = self.idle.iter().enumerate().min_by_key(|(_, idle)| rank(idle))?;
         Some(self.idle.swap_remove(at))
     }
@@ -447,7 +455,14 @@ impl Pool {
         match kind {
             ADDER => match self.adder {
                 Adder::Sleeps { backoff } => {
-                    self.attempt(backoff.scaled(3, 2).min(BACKOFF_MAX), ctx);
+                    self.attempt(
+                        mutation!(
+                            "hms/no-pool-backoff",
+                            backoff.scaled(3, 2).min(BACKOFF_MAX),
+                            backoff
+                        ),
+                        ctx,
+                    );
                 }
                 Adder::Connects { conn, .. } if tag.arg == LOGGED_IN => self.add(conn, ctx),
                 Adder::Connects { conn, .. } if tag.arg == UNANSWERED => {

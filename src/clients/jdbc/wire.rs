@@ -9,6 +9,7 @@ use std::sync::Arc;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Interface, Turn};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 /// A row of a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -269,7 +270,11 @@ impl Interface for MySql {
 
     fn round_trips_before(packet: &Packet) -> u16 {
         let Packet::Query(statement, count) = packet else { return 0 };
-        if statement.is_of_manager() { 0 } else { count.saturating_sub(1) }
+        if mutation!("hms/single-round-trip", statement.is_of_manager(), true) {
+            0
+        } else {
+            count.saturating_sub(1)
+        }
     }
 
     fn turn(packet: &Packet) -> Option<Turn> {

@@ -5,6 +5,7 @@
 //! Modelled on: Kudu `client/meta_cache.cc`: `RemoteTablet`, `MetaCacheServerPicker::PickLeader`.
 
 use crate::engine::id::ProcessId;
+use crate::mutation;
 
 #[derive(Clone, Copy, Debug)]
 struct Replica {
@@ -37,7 +38,10 @@ impl Locations {
 
     /// Its leader, or who might be: nobody who has failed or has said no. None: ask a master.
     pub(super) fn pick(&mut self, said_no: &[ProcessId]) -> Option<ProcessId> {
-        let may = |replica: &&Replica| !replica.has_failed && !said_no.contains(&replica.server);
+        let may = |replica: &&Replica| {
+            !replica.has_failed
+                && mutation!("kudu/retry-non-leader", !said_no.contains(&replica.server), true)
+        };
         let known = self.replicas.iter().filter(may).find(|replica| replica.leads);
         let picked = known.or_else(|| self.replicas.iter().find(may))?.server;
         for replica in &mut self.replicas {

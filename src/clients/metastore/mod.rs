@@ -18,6 +18,7 @@ use crate::engine::dice::{Purpose, below};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 use wire::{HmsMessage, HmsRequest, HmsResponse, ThriftHiveMetastore};
 
 const ORDER: Purpose = Purpose::named("metastore-client/uri-order");
@@ -137,7 +138,11 @@ impl MetaStoreClient {
     pub fn call(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>) {
         (self.call, self.failures, self.sent) = (Some(request), 0, false);
         let (now, lifetime) = (ctx.now().monotonic, self.options.socket_lifetime);
-        if !lifetime.is_zero() && self.opened.is_some_and(|opened| lifetime <= now.since(opened)) {
+        if !lifetime.is_zero()
+            && self.opened.is_some_and(|opened| {
+                mutation!("hms/no-socket-lifetime", lifetime <= now.since(opened), false)
+            })
+        {
             return self.reconnect(ctx);
         }
         if self.conn.is_some() {
@@ -227,7 +232,7 @@ impl MetaStoreClient {
         if let Some(conn) = self.conn.take() {
             ctx.close(conn);
         }
-        if self.failures < self.options.failure_retries {
+        if mutation!("hms/no-client-retry", self.failures < self.options.failure_retries, false) {
             self.failures += 1;
             self.phase = Phase::PausesBeforeRepeat;
             ctx.arm(self.options.retry_delay, self.tag(PAUSE));
@@ -339,7 +344,13 @@ impl MetaStoreClient {
                 }
             }
             // `RetryingMetaStoreClient` closes a socket only to repeat a call.
-            (SOCKET, Phase::Calls { .. }) if self.options.failure_retries <= self.failures => {
+            (SOCKET, Phase::Calls { .. })
+                if mutation!(
+                    "hms/close-on-last-timeout",
+                    self.options.failure_retries <= self.failures,
+                    false
+                ) =>
+            {
                 self.end(None);
             }
             (SOCKET, Phase::Calls { .. } | Phase::Greets { .. }) => self.fails(ctx),

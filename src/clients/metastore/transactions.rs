@@ -14,6 +14,7 @@ use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 const FIRST_HEARTBEAT: Purpose = Purpose::named("metastore-client/first-heartbeat");
 
@@ -177,7 +178,10 @@ impl TxnManager {
                 self.told.push_back(Told::Locked);
             }
             (Phase::Locks, Some(HmsResponse::Lock(lock, _))) => {
-                self.sleep(lock, (BACKOFF, 1), ctx);
+                mutation!("hms/no-lock-wait", self.sleep(lock, (BACKOFF, 1), ctx), {
+                    self.phase = Phase::Holds;
+                    self.told.push_back(Told::Locked)
+                });
             }
             (Phase::Looks(slept, times), Some(HmsResponse::Lock(lock, _)))
                 if times < self.options.lock_retries =>

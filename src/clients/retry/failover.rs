@@ -7,6 +7,7 @@
 use crate::clients::hadoop_ipc::{LocalFailure, RemoteException};
 use crate::engine::dice::below;
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 /// Whether a method may be executed twice (upstream's annotations).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -163,7 +164,7 @@ pub fn back_off(base: SimDuration, times: u32, cap: SimDuration, word: u64) -> S
     // Java's long overflows, by stock from the 55th failover on, and what is negative is not slept.
     let doubled = u64::try_from(base.as_millis().wrapping_shl(times).cast_signed()).unwrap_or(0);
     let step = SimDuration::from_millis(doubled.min(cap.as_millis()));
-    if step.is_zero() {
+    if mutation!("hdfs-client/no-failover-backoff", step.is_zero(), true) {
         return SimDuration::ZERO;
     }
     let slept = step.scaled(1, 2) + SimDuration::from_nanos(below(word, step.as_nanos()));

@@ -20,6 +20,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Tag};
+use crate::mutation;
 
 const BACK_OFF: Purpose = Purpose::named("retry/back-off");
 
@@ -202,7 +203,11 @@ impl<P: Observed> RetryInvocationHandler<P> {
             invocation.remembered = proxy.provider.failover_count();
             invocation.failures.clear();
             if let Some(observers) = &mut proxy.observers
-                && P::is_read(&invocation.request)
+                && mutation!(
+                    "hdfs-client/no-observer-reads",
+                    P::is_read(&invocation.request),
+                    false
+                )
             {
                 observers.begin(call, ctx.now().monotonic);
             }

@@ -5,6 +5,7 @@
 //! Modelled on: Hadoop `ConfiguredFailoverProxyProvider`, `RequestHedgingProxyProvider`,
 //! `RetryInvocationHandler.ProxyDescriptor`.
 
+use crate::mutation;
 /// A set of servers: a bit for each number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Servers(u64);
@@ -120,7 +121,7 @@ impl ProxyProvider {
     /// A thread whose attempt started at `remembered` fails over. Concurrent failures cause one
     /// failover: the later threads take whatever is current.
     pub fn fail_over(&mut self, remembered: u64) {
-        if self.failover_count() != remembered {
+        if mutation!("ipc/failover-per-thread", self.failover_count() != remembered, false) {
             return;
         }
         match self {
@@ -129,7 +130,9 @@ impl ProxyProvider {
                 turn.failover_count += 1;
             }
             ProxyProvider::Hedging(hedge) => {
-                hedge.ignored = hedge.current.take();
+                if !mutation!("ipc/hedge-to-failed-server") {
+                    hedge.ignored = hedge.current.take();
+                }
                 hedge.failover_count += 1;
             }
         }

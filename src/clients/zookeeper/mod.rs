@@ -18,6 +18,7 @@ use crate::engine::dice::{Purpose, below};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 use hosts::Hosts;
 use interests::Interests;
@@ -336,7 +337,7 @@ impl ZkClientLib {
             let word = ctx.dice(RECONNECT_SLEEP, self.ordinal(ctx, self.attempts)).first();
             sleep += SimDuration::from_millis(below(word, RECONNECT_SLEEP_MS_MAX));
         }
-        if sleep.is_zero() {
+        if mutation!("zookeeper-client/no-reconnect-sleep", sleep.is_zero(), true) {
             self.start_connect(server, ctx);
         } else {
             self.phase = Phase::Pausing(server);
@@ -410,7 +411,7 @@ impl ZkClientLib {
         session: u64,
         ctx: &mut Ctx<'_>,
     ) {
-        if timeout.is_zero() {
+        if mutation!("zookeeper-client/ignore-session-expiry", timeout.is_zero(), false) {
             self.alive = false;
             self.events.push_back(ZkEvent::Expired);
             return self.clean_up(ctx);
@@ -462,7 +463,9 @@ impl ZkClientLib {
                 let ping = self.until_ping(now).is_zero();
                 self.flush(conn, ctx);
                 if ping {
-                    ctx.send::<ZkClient>(conn, ZkMessage::Ping);
+                    if !mutation!("zookeeper-client/no-ping") {
+                        ctx.send::<ZkClient>(conn, ZkMessage::Ping);
+                    }
                     self.last_send = now;
                 }
                 let until_ping = self.until_ping(now);

@@ -8,6 +8,7 @@
 use super::Core;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{SimDuration, SimTime};
+use crate::mutation;
 
 /// A connection that was made to a virtual address.
 #[derive(Clone, Copy, Debug)]
@@ -66,7 +67,9 @@ impl Core {
     /// Whether a connection is asked of an address that is between two hosts.
     pub(super) fn is_address_away(&self, slot: usize) -> bool {
         let holder = self.address_of(slot).and_then(|address| self.holders.get(&address));
-        holder.is_some_and(|holder| self.now < holder.heard_from)
+        holder.is_some_and(|holder| {
+            mutation!("engine/instant-address-move", self.now < holder.heard_from, false)
+        })
     }
 
     /// `claimant` wants the address for `by`. Who is dead or stopped contests nothing.
@@ -132,7 +135,8 @@ impl Core {
             self.drop_stalled(slot, 1);
             self.was_led(slot, self.published(address));
             let connection = &mut self.conns[slot];
-            (connection.processes[1], connection.open[1]) = (holder.process, false);
+            (connection.processes[1], connection.open[1]) =
+                (holder.process, mutation!("engine/connections-survive-move", false, true));
             connection.streams[1].gone = false;
             self.free_if_done(slot);
         }

@@ -12,6 +12,7 @@ use crate::engine::event::{Kind, Segment};
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::process::{ConnEvent, Port, Slot};
 use crate::engine::time::{SimDuration, SimTime};
+use crate::mutation;
 
 /// `IP_VS_TCP_S_SYN_RECV`: so long the table keeps a connection that was asked for and never heard
 /// of again. The director does not see who refuses.
@@ -237,7 +238,9 @@ impl Core {
 
     fn schedule_server(&mut self, director: ProcessId) -> Option<ProcessId> {
         let now = self.now;
-        self.ipvs.requests.retain(|request| now < request.until);
+        self.ipvs.requests.retain(|request| {
+            mutation!("keepalived/forget-refused-request", now < request.until, false)
+        });
         let (found, next) = self.ipvs.virtual_servers.get(&director)?;
         let (count, next) = (found.servers.len(), *next);
         let serve = |at: &usize| found.servers[*at].1 == Standing::Serves;

@@ -10,6 +10,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::dice::{Purpose, Ratio, weather_word};
 use crate::engine::id::{EventId, HostId, ProcessId};
 use crate::engine::time::{SimDuration, SimTime};
+use crate::mutation;
 
 const STUBBORN: Purpose = Purpose::named("engine/stubborn-resolver");
 
@@ -73,7 +74,7 @@ impl Core {
         let is_stubborn = !ignored_by.is_zero() && ignored_by.hits(word());
         let fresh = (record, self.now + if is_stubborn { ttl.max(kept_for) } else { ttl });
         let copy = self.names.copies.entry((host, name)).or_insert(fresh);
-        if copy.1 <= self.now {
+        if mutation!("engine/no-dns-expiry", copy.1 <= self.now, false) {
             *copy = fresh;
         }
         (copy.0.to, copy.0.since)

@@ -10,6 +10,7 @@ use super::{Connection, end_of, other};
 use crate::engine::core::Core;
 use crate::engine::event::{Event, Kind, Segment};
 use crate::engine::time::{SimDuration, SimTime};
+use crate::mutation;
 
 /// `tcp_keepalive_time` of Linux: a connection is idle for so long before anybody asks.
 pub const KEEP_ALIVE: SimDuration = SimDuration::from_secs(7_200);
@@ -30,7 +31,7 @@ impl Core {
             && has_answered_before
             && !asks.is_stalled()
             && !(asked..=self.now).contains(&answers.last_arrival)
-            && self.slabs.is_pingpong(*interface)
+            && mutation!("engine/no-delayed-ack", self.slabs.is_pingpong(*interface), false)
             && (asked..asked + ACK_DELAY + self.one_way(slot, 1)).contains(&self.now)
     }
 

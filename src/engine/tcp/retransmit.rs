@@ -10,6 +10,7 @@ use crate::engine::event::{Event, Kind, Segment};
 use crate::engine::id::HostId;
 use crate::engine::process::{ConnEvent, Slot};
 use crate::engine::time::{SimDuration, SimTime};
+use crate::mutation;
 
 /// `tcp_retries2` 15: the hypothetical 924.6 s of ip-sysctl. The next time-out sees it.
 const GIVE_UP_AFTER: SimDuration = SimDuration::from_millis(924_600);
@@ -172,7 +173,11 @@ impl Core {
         self.conns[slot].streams[side].waiting().give_up = None;
         self.drop_stalled(slot, side);
         self.left_unheard(slot, side);
-        if std::mem::replace(&mut self.conns[slot].open[side], false) {
+        if mutation!(
+            "engine/no-tcp-timeout",
+            std::mem::replace(&mut self.conns[slot].open[side], false),
+            false
+        ) {
             self.tell_end(slot, side, ConnEvent::TimedOut);
         }
         self.free_if_done(slot);

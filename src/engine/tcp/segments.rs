@@ -11,6 +11,7 @@ use crate::engine::id::{EventId, ProcessId};
 use crate::engine::intercept::Mishap;
 use crate::engine::process::{Conn, ConnEvent, Input, Slot};
 use crate::engine::time::{SimDuration, SimTime};
+use crate::mutation;
 
 impl Core {
     /// [`Core::on_segment`] for a message, if nothing is in its way.
@@ -273,7 +274,9 @@ impl Core {
         }
         let (conn, interface) = (Conn { end, generation: *generation }, *interface);
         let is_read = segment.kind == Kind::Data && connection.open[side];
-        if segment.kind == Kind::Data && !self.has_path(slot) {
+        if segment.kind == Kind::Data
+            && mutation!("engine/send-without-acks", !self.has_path(slot), false)
+        {
             self.goes_unacknowledged(slot, other(side), segment.sequence);
         }
         let event = if is_read {

@@ -10,6 +10,7 @@ use super::connection::RTO_MIN;
 use crate::engine::core::Core;
 use crate::engine::dice::{Noise, Purpose, below};
 use crate::engine::time::{SimDuration, SimTime};
+use crate::mutation;
 
 const UPTIME: Purpose = Purpose::named("engine/uptime");
 
@@ -46,10 +47,12 @@ impl Backoff {
         let timeout = self.rto_jiffies.min(RTO_MAX.as_nanos() / JIFFY_NS);
         // A level of the wheel takes 63 of its steps; those of the next are eight times as long.
         let mut step = 1;
-        while 63 * step <= timeout {
+        while mutation!("engine/no-timer-rounding", 63 * step <= timeout, false) {
             step *= 8;
         }
-        if std::mem::replace(&mut self.has_probed, true) && self.last() < self.stale_from {
+        if std::mem::replace(&mut self.has_probed, true)
+            && mutation!("engine/backoff-despite-arp-failure", self.last() < self.stale_from, true)
+        {
             self.rto_jiffies = 2 * timeout;
         }
         self.jiffies = (self.jiffies + timeout + 1).next_multiple_of(step);

@@ -9,6 +9,7 @@ use crate::collections::OrdMap;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::note::Stamped;
 use crate::history::{ContentHash, Fact, ResourceName, Term, kind};
+use crate::mutation;
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
 /// See the file's first line.
@@ -40,7 +41,7 @@ impl Checker for LogMatching {
         else {
             return;
         };
-        if term == Term::default() {
+        if mutation!("nfs/compare-without-term", term == Term::default(), false) {
             return;
         }
         let terms = self.seen.entry(resource).or_default();

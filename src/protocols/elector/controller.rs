@@ -8,6 +8,7 @@
 use super::health::{Health, ServiceState};
 use super::rules::Rules;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// A node whose state was wrong twice stays out of the election for so long.
 pub const DELAY_AFTER_MISMATCH: SimDuration = SimDuration::from_millis(1_000);
@@ -98,7 +99,7 @@ impl Controller {
     /// `recheckElectability`.
     pub fn recheck(&mut self, now: Monotonic) -> Recheck {
         let remaining = self.delay_joining_until.since(now);
-        if !remaining.is_zero() {
+        if mutation!("zkfc/no-cede-delay", !remaining.is_zero(), false) {
             return Recheck::Later(remaining);
         }
         match self.last_health {

@@ -11,6 +11,7 @@ use super::ballot::{
 use super::rules::Rules;
 use super::steps::{After, Closing, Origin, Reading, Sleeping, Step, Why, Writing};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::protocols::Outbox;
 
 /// `SLEEP_AFTER_FAILURE_TO_BECOME_ACTIVE`, before a failed winner tries again.
@@ -383,7 +384,7 @@ impl Election {
 
     fn on_fenced(&mut self, step: &Step, worked: bool, out: &mut Outbox<Effect>) {
         let Step::Fencing { origin, version } = *step else { Election::misplaced(step, "Fenced") };
-        if worked {
+        if mutation!("zkfc/no-promotion", worked, false) {
             self.write_crumb(origin, Some(version), out);
         } else {
             self.rejoin_after_failure(out);

@@ -5,6 +5,7 @@
 //! Modelled on: `ZKFailoverController.doFence`, `FailoverController.java`, `NodeFencer.java`,
 //! `SshFenceByTcpPort.java`.
 
+use crate::mutation;
 use crate::protocols::Outbox;
 
 /// How a fencing ended.
@@ -106,7 +107,13 @@ impl Fencing {
                 Side::Target => self.try_on(Side::Source, out),
                 Side::Source => out.ask(Effect::Ended(Fenced::ByMethod(self.method))),
             },
-            Input::Tried(false) if self.method + 1 < self.manner.methods => {
+            Input::Tried(false)
+                if mutation!(
+                    "zkfc/first-fence-method-only",
+                    self.method + 1 < self.manner.methods,
+                    false
+                ) =>
+            {
                 self.try_method(self.method + 1, out);
             }
             Input::Tried(false) => out.ask(Effect::Ended(Fenced::Failed)),

@@ -8,6 +8,7 @@
 //! which closes no connection that still works, because the controller's proxies share a client.
 
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 /// `HealthMonitor.State`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -172,7 +173,12 @@ impl HealthMonitor {
 
     /// `enterState`: the controller hears of changes only.
     fn enter(&mut self, state: Health, step: Step) -> Effect {
-        if std::mem::replace(&mut self.state, state) == state {
+        if mutation!("zkfc/no-health-change", std::mem::replace(&mut self.state, state) == state, {
+            {
+                self.state = state;
+                true
+            }
+        }) {
             self.entered(step)
         } else {
             self.step = step;

@@ -10,6 +10,7 @@ use super::{Draw, Life, Post, some_of};
 use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// What members are told at their start.
 #[derive(Clone, Copy, Debug)]
@@ -220,7 +221,7 @@ impl Phi {
                 known.beat = beat;
                 known.window.add(now);
             }
-            if !known.is_alive {
+            if mutation!("impala/no-liveness-probe", !known.is_alive, false) {
                 post.push((id, Message::Echo));
             }
         }

@@ -11,6 +11,7 @@ use super::{Draw, Life, Post, some_of};
 use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// What members are told at their start; `DefaultLANConfig`.
 #[derive(Clone, Copy, Debug)]
@@ -421,7 +422,9 @@ impl Swim {
                 State::Suspect | State::Dead => self.incarnation <= incarnation,
             };
             if is_wrong {
-                self.refute(incarnation);
+                if !mutation!("impala/no-refutation") {
+                    self.refute(incarnation);
+                }
             }
             return;
         }

@@ -9,6 +9,7 @@
 //! Left out: several tables and ranges, whose replicas are spread each for itself.
 
 use crate::collections::OrdMap;
+use crate::mutation;
 use crate::protocols::raft::Server;
 
 /// A tablet server that may get a replica.
@@ -55,7 +56,11 @@ fn location(
                 2 => count / 2 < here + 1,
                 _ => count.div_ceil(2) <= here + 1,
             };
-        let group = if is_crowded { &mut crowded } else { &mut fine };
+        let group = if mutation!("kudu/ignore-locations", is_crowded, false) {
+            &mut crowded
+        } else {
+            &mut fine
+        };
         group.push((at, load + here as u64, servers));
     }
     let group = if fine.is_empty() { crowded } else { fine };

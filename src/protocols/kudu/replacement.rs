@@ -8,6 +8,7 @@
 //! Modelled on: Kudu `consensus/quorum_util.cc`: `ShouldAddReplica`, `ShouldEvictReplica`.
 //! Left out: replicas marked to be replaced, failures that no waiting mends.
 
+use crate::mutation;
 use crate::protocols::raft::{Health, Member, Server};
 
 /// What the leading master does about a tablet.
@@ -41,7 +42,10 @@ pub fn remedy(members: &[(Member, Health)], leader: Server, count: usize) -> Opt
         return worst(others.collect()).map(Remedy::Evict);
     }
     let may_go = count < healthy || 0 < failed || (count <= healthy && healthy < total);
-    if may_go && count < total && (total - 1) / 2 < healthy {
+    if may_go
+        && mutation!("kudu/evict-before-replace", count < total, true)
+        && (total - 1) / 2 < healthy
+    {
         return worst(voters.collect()).map(Remedy::Evict);
     }
     let coming = others.filter(|(_, health)| *health != Health::Failed).count();

@@ -7,6 +7,7 @@
 //! (3.4.1).
 
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `StandbyCheckpointer.PREVENT_AFTER_CANCEL_MS`: after a cancel no checkpoint begins so long.
 pub const PREVENT_AFTER_CANCEL: SimDuration = SimDuration::from_secs(120);
@@ -80,7 +81,7 @@ impl Checkpointer {
     pub fn decide(&mut self, now: Monotonic, applied: u64, saved: u64) -> Decision {
         let due_by_count = self.options.txns <= applied.saturating_sub(saved);
         let due_by_time = self.options.period <= now.since(self.last_checkpoint);
-        if !due_by_count && !due_by_time {
+        if mutation!("namenode/no-checkpoint", !due_by_count && !due_by_time, true) {
             return Decision::NotDue;
         }
         if now < self.prevented_until {

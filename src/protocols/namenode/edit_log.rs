@@ -7,6 +7,7 @@
 //! Left out: the 8-permit semaphore of callers without the monitor: in 3.4.1 every caller of
 //! `logEdit` holds it, and the namespace lock with it, so that one caller at a time waits.
 
+use crate::mutation;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -121,7 +122,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         waiter: Option<W>,
         make: impl FnOnce(u64) -> E,
     ) -> Result<u64, QueueFull> {
-        if !self.has_room(1) {
+        if mutation!("namenode/unlimited-edit-queue", !self.has_room(1), false) {
             return Err(QueueFull);
         }
         self.last += 1;
@@ -158,7 +159,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
             return None;
         }
         let (mut count, mut sum) = (0, 0);
-        while sum < capacity
+        while mutation!("namenode/unlimited-batch", sum < capacity, true)
             && let Some(Entry::Edit { bytes, .. }) = self.queue.get(count)
         {
             (count, sum) = (count + 1, sum + u64::from(*bytes));

@@ -7,6 +7,7 @@
 
 use super::blocks::stored::{BlockId, StoredBlock, StoredBlocks};
 use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal};
+use crate::mutation;
 
 /// A block as a writer gets it, or a copy as a DataNode has it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -52,7 +53,12 @@ impl Namespace {
     /// Whether a file is closed and ends with that block. A recovery would have stamped it anew.
     pub fn is_closed_at(&self, path: &[Name], last: Allocated) -> bool {
         self.lookup(path).is_some_and(|file| {
-            file.kind == (Kind::File { complete: true }) && self.blocks.last_of(file.id) == last
+            file.kind == (Kind::File { complete: true })
+                && mutation!(
+                    "datanodes/any-close-succeeds",
+                    self.blocks.last_of(file.id) == last,
+                    true
+                )
         })
     }
 
@@ -69,7 +75,7 @@ impl Namespace {
     ) -> Result<Allocated, Refusal> {
         let file = self.open_file(path)?;
         if let Some(last) = self.blocks.of(file).last()
-            && previous != Some(last)
+            && mutation!("datanodes/retry-adds-block", previous != Some(last), false)
         {
             let generation = self.blocks.get(last).map_or(0, |block| block.generation);
             return Ok(Allocated { block: last, generation });

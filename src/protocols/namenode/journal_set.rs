@@ -5,6 +5,7 @@
 //! Modelled on: Hadoop `JournalSet.mapJournalsAndReportErrors`, `NameNodeResourcePolicy`,
 //! `FSNamesystem.getNamespaceEditsDirs/getRequiredNamespaceEditsDirs` (3.4.1).
 
+use crate::mutation;
 /// What is done to every journal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operation {
@@ -69,7 +70,7 @@ impl JournalSet {
     pub fn answered(&mut self, ok: bool) -> Next {
         let (operation, at) = self.running.take().expect("a journal was asked");
         let journal = &mut self.journals[at];
-        if !ok && journal.required {
+        if mutation!("namenode/shared-journal-optional", !ok && journal.required, false) {
             return Next::Exit(match operation {
                 Operation::Recover => "recoverUnfinalizedSegments failed for required journal",
                 Operation::StartSegment => "starting log segment failed for required journal",

@@ -10,6 +10,7 @@ use super::namespace::{Change, InodeId, Name};
 use super::retry_cache::CallKey;
 use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// A client (`clientName`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -127,7 +128,8 @@ impl Leases {
     pub fn expire(&mut self, now: Monotonic) -> Vec<(InodeId, (InodeId, Name))> {
         let mut lapsed = Vec::new();
         for (holder, renewed) in &mut self.renewed {
-            if self.hard_limit < now.since(*renewed) {
+            if mutation!("datanodes/no-lease-expiry", self.hard_limit < now.since(*renewed), false)
+            {
                 *renewed = now;
                 let own = self.files.0.iter().filter(|(_, (of, _))| of == holder);
                 lapsed.extend(own.map(|(file, (_, place))| (*file, *place)));

@@ -6,6 +6,7 @@
 
 use super::shared_map::SharedMap;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// Who asked, and for which of its calls: the same in every repetition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,7 +73,11 @@ impl RetryCache {
     /// `waitForCompletion`: asked before the operation takes any lock.
     pub fn admit(&mut self, key: CallKey, now: Monotonic) -> Admission {
         self.evict(now);
-        match self.entries.get(key).map(|entry| entry.state) {
+        match mutation!(
+            "namenode/no-retry-cache",
+            self.entries.get(key).map(|entry| entry.state),
+            None
+        ) {
             Some(State::Success { payload }) => Admission::Answer { payload },
             Some(State::InProgress) => Admission::Wait,
             Some(State::Failed) | None => {

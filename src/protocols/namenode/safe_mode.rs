@@ -6,6 +6,7 @@
 //! Left out: blocks with generation stamps from the future.
 
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// What the operator said.
 #[derive(Clone, Copy, Debug)]
@@ -49,7 +50,7 @@ impl SafeMode {
         let status = SafeModeStatus::PendingThreshold;
         let (blocks_safe, datanodes_live) = (0, 0);
         let mut mode = SafeMode { options, status, blocks_total, blocks_safe, datanodes_live };
-        if mode.thresholds_met() {
+        if mutation!("namenode/safe-mode-without-blocks", mode.thresholds_met(), false) {
             mode.status = SafeModeStatus::Off;
         }
         mode

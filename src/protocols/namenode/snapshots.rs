@@ -10,6 +10,7 @@
 use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, STUMP, find};
 use super::shared_map::SharedMap;
 use crate::collections::OrdMap;
+use crate::mutation;
 
 type Tree = SharedMap<(InodeId, Name), Inode>;
 
@@ -51,7 +52,8 @@ impl Snapshots {
 
     /// A file is deleted. True: a snapshot has it, so that its blocks stay.
     pub(super) fn keep(&mut self, file: InodeId) -> bool {
-        let is_held = self.holds(file, self.id_last);
+        let is_held =
+            mutation!("sites/snapshot-loses-blocks", self.holds(file, self.id_last), false);
         if is_held {
             self.deleted.insert(file, self.id_last);
         }
@@ -146,7 +148,9 @@ impl Namespace {
         let mut changed = Vec::new();
         for (key, inode) in below(new) {
             let is_whole = inode.kind != Kind::File { complete: false } && inode.content != STUMP;
-            if is_whole && old.get(key) != Some(&inode) {
+            if is_whole
+                && mutation!("sites/diff-ignores-new-files", old.get(key) != Some(&inode), false)
+            {
                 let directory = new_names.get(&key.0).copied();
                 let path = directory.map(|directory| [directory, key.1]);
                 changed.extend(path.map(|path| Changed { path, now: Some(inode) }));

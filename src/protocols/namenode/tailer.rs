@@ -5,6 +5,7 @@
 //! Modelled on: Hadoop `EditLogTailer.EditLogTailerThread.doWork` (3.4.1).
 
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// What the operator said.
 #[derive(Clone, Copy, Debug)]
@@ -44,8 +45,11 @@ impl Tailer {
     /// Whether this round asks the active to roll: long since the last roll, and something was
     /// read since then.
     pub fn wants_roll(&self, now: Monotonic) -> bool {
-        self.options.roll_period < now.since(self.last_roll)
-            && self.last_roll_trigger < self.last_loaded
+        mutation!(
+            "namenode/no-log-roll",
+            self.options.roll_period < now.since(self.last_roll),
+            false
+        ) && self.last_roll_trigger < self.last_loaded
     }
 
     /// The active has rolled. (A failure is tried again in the next round.)

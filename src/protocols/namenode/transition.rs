@@ -6,6 +6,7 @@
 //! Modelled on: Hadoop `NameNode.transitionToActive/checkHaStateChange`, `HAState`,
 //! `FSNamesystem.startActiveServices/stopActiveServices`, `FSImage.rollEditLog` (3.4.1).
 
+use crate::mutation;
 /// `HAServiceState`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum HaState {
@@ -251,7 +252,13 @@ impl Procedure {
     pub fn ended(&mut self, outcome: StepOutcome) -> NextStep {
         match outcome {
             StepOutcome::Failed(why) if (self.is_fatal)(self.step()) => NextStep::Exit(why),
-            StepOutcome::Applied(edits) if 0 < edits && self.step() == Step::CatchUp => {
+            StepOutcome::Applied(edits)
+                if mutation!(
+                    "namenode/single-catch-up",
+                    0 < edits && self.step() == Step::CatchUp,
+                    false
+                ) =>
+            {
                 NextStep::Do(Step::CatchUp)
             }
             StepOutcome::Applied(_) | StepOutcome::Done | StepOutcome::Failed(_) => {

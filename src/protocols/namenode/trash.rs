@@ -6,6 +6,7 @@
 //! Left out: users: each directory has a trash of its own.
 
 use super::namespace::{Change, Inode, Name, Namespace, ROOT, Refusal};
+use crate::mutation;
 
 /// Directories of the trash are known by their first bit.
 const TRASH: u64 = 1 << 63;
@@ -73,7 +74,9 @@ impl Namespace {
                 let checkpoint = Name(name.0 | now << DIRECTORY_BITS);
                 Some(Change::Rename { from: (ROOT, name), to: (ROOT, checkpoint) })
             }
-            checkpoint if is_old(checkpoint) => Some(Change::Delete { parent: ROOT, name }),
+            checkpoint if mutation!("sites/no-trash-expiry", is_old(checkpoint), false) => {
+                Some(Change::Delete { parent: ROOT, name })
+            }
             _ => None,
         };
         self.trash().filter_map(act).collect()

@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Refusal, TxId};
+use crate::mutation;
 
 /// One batch as it was written.
 #[derive(Clone, Debug)]
@@ -42,7 +43,11 @@ impl<E: Clone> Cache<E> {
             self.batches.clear();
             self.held_bytes = 0;
         }
-        while self.capacity_bytes < self.held_bytes + bytes {
+        while mutation!(
+            "journalnode/unlimited-cache",
+            self.capacity_bytes < self.held_bytes + bytes,
+            false
+        ) {
             let Some(oldest) = self.batches.pop_front() else { return }; // larger than the cache
             self.held_bytes -= oldest.bytes;
         }

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use super::{Answer, Call, Epoch, Refusal, RequestInfo, SegmentState, TxId};
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `HEARTBEAT_INTERVAL_MILLIS`: an out-of-sync journal hears no more often, counted from the end
 /// of the last heartbeat.
@@ -285,7 +286,8 @@ impl<E> Channel<E> {
     fn run_next(&mut self, now: Monotonic, tell: &mut impl FnMut(Event<E>)) {
         while self.running.is_none() {
             let Some((number, task)) = self.queue.pop_front() else { return };
-            if !(self.out_of_sync && task.needs_sync()) {
+            if !(mutation!("qjm/ignore-out-of-sync", self.out_of_sync, false) && task.needs_sync())
+            {
                 self.run(number, task, tell);
             } else if self.heartbeat_is_due(now) {
                 self.running = Some(Running::Heartbeat { number, bytes: task.bytes() });

@@ -16,6 +16,7 @@ use super::cache::Cache;
 use super::segments::{LogFile, Segments};
 use super::{Answer, Call, Epoch, Refusal, RequestInfo, TxId};
 use crate::collections::{OrdMap, OrdSet};
+use crate::mutation;
 use crate::protocols::Sink;
 
 /// What the call that holds the journal does once the disk has answered.
@@ -116,7 +117,9 @@ impl<E: Clone> Journal<E> {
             waiting: None,
         };
         if let Ok(Some(latest)) = journal.scan_for_latest(out) {
-            journal.highest = latest.last().unwrap_or_default();
+            if !mutation!("journalnode/forget-highest-txid") {
+                journal.highest = latest.last().unwrap_or_default();
+            }
         }
         let left_open = journal.segments.iter().filter(|file| file.in_progress);
         journal.unsynced = left_open.map(|file| file.start).collect();
@@ -237,7 +240,11 @@ impl<E: Clone> Journal<E> {
         match (ok, self.waiting.take().expect("a call waits")) {
             (true, Waiting::Syncing { last, batch }) => self.on_synced(last, batch, out),
             (true, waiting) => self.on_stored(waiting, out),
-            (false, Waiting::Creating { .. }) => out.ask(Ask::Exit),
+            (false, Waiting::Creating { .. }) => mutation!(
+                "journalnode/refuse-without-exit",
+                out.ask(Ask::Exit),
+                refuse(Refusal::DiskFailed, out)
+            ),
             (false, Waiting::Syncing { .. }) => {
                 self.unsynced.extend(self.open.map(|open| open.start));
                 refuse(Refusal::DiskFailed, out);
@@ -364,7 +371,11 @@ impl<E: Clone> Journal<E> {
         let first = batch.place.first;
         let count = batch.edits.len() as u64;
         let last = first.last_of(count).expect("the batch is not empty");
-        let needs_sync = (self.settings.rules.needs_sync)(last, self.committed);
+        let needs_sync = mutation!(
+            "journalnode/sync-while-lagging",
+            (self.settings.rules.needs_sync)(last, self.committed),
+            true
+        );
         let waits = needs_sync && self.settings.rules.serves_durable_only;
         let mut kept = self.cache.is_some().then(|| batch.clone());
         self.remember(kept.take_if(|_| !waits));
@@ -392,7 +403,7 @@ impl<E: Clone> Journal<E> {
     /// The guards of `journal` behind `checkRequest`, in the original's order; then the segment
     /// that takes the batch, unless it is empty.
     fn admit_batch(&self, info: &RequestInfo, batch: &Batch<E>) -> Result<Option<TxId>, Refusal> {
-        if info.epoch != self.writer {
+        if mutation!("journalnode/ignore-writer-epoch", info.epoch != self.writer, false) {
             return Err(Refusal::NotTheCurrentWriter { writer: self.writer });
         }
         if batch.edits.is_empty() {

@@ -8,6 +8,7 @@ use super::journal::{Ask, Journal, Waiting, answer, refuse};
 use super::segments::LogFile;
 use super::{Answer, Epoch, Manifest, Refusal, TxId};
 use crate::collections::OrdSet;
+use crate::mutation;
 use crate::protocols::Sink;
 
 impl<E: Clone> Journal<E> {
@@ -28,9 +29,11 @@ impl<E: Clone> Journal<E> {
                     self.segments.drop_finalized(file.start);
                 }
                 out.ask(Ask::Purge(file));
-            } else if file.in_progress
-                && self.current != Some(file.start)
-                && !(self.settings.rules.purge_spares_edits && 0 < file.edits)
+            } else if mutation!(
+                "journalnode/keep-stale-segment",
+                file.in_progress && self.current != Some(file.start),
+                false
+            ) && !(self.settings.rules.purge_spares_edits && 0 < file.edits)
             {
                 self.move_aside(file.start, out);
             }

@@ -7,6 +7,7 @@
 
 use super::LoggerId;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `WAIT_PROGRESS_INFO_THRESHOLD`: the first look-around of a wait, and the shortest pause that
 /// counts, in per cent of the time-out.
@@ -153,7 +154,11 @@ impl<T, F> QuorumCall<T, F> {
     /// moves by the length of the pause.
     fn make_up_for_pause(&mut self, now: Monotonic, planned: SimDuration) {
         let pause = now.since(self.wait_from).saturating_sub(planned);
-        if self.timeout.scaled(PROGRESS_FIRST_PERCENT, 100) < pause {
+        if mutation!(
+            "qjm/no-pause-allowance",
+            self.timeout.scaled(PROGRESS_FIRST_PERCENT, 100) < pause,
+            false
+        ) {
             self.deadline = self.deadline + pause;
         }
     }

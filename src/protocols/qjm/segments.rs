@@ -7,6 +7,7 @@
 
 use super::{Refusal, SegmentState, TxId};
 use crate::collections::OrdMap;
+use crate::mutation;
 
 /// The files that begin at one edit, each with the number of edits in it. Both at once is a
 /// state that upstream can reach (the syncer's copy beside a left-over) and then stumbles over.
@@ -171,7 +172,15 @@ impl Segments {
         let mut listed = Vec::new();
         for file in self.iter() {
             let end = file.last().unwrap_or(TxId(file.start.0.saturating_sub(1)));
-            let end = if file.in_progress { end.min(highest.max(file.start)) } else { end };
+            let end = if file.in_progress {
+                mutation!(
+                    "journalnode/manifest-ignores-highest",
+                    end.min(highest.max(file.start)),
+                    end
+                )
+            } else {
+                end
+            };
             let wanted = since <= file.start || since <= end;
             if !wanted || (file.in_progress && !in_progress_ok) {
                 continue;
@@ -184,7 +193,11 @@ impl Segments {
             }
         }
         listed.extend(in_progress);
-        match listed.is_sorted_by(|before, next| before.end < next.start) {
+        match mutation!(
+            "journalnode/allow-overlapping-segments",
+            listed.is_sorted_by(|before, next| before.end < next.start),
+            true
+        ) {
             true => Ok(listed),
             false => Err(Refusal::SegmentsOverlap),
         }

@@ -12,6 +12,7 @@ use super::quorum_call::{Need, QuorumCall, Verdict, majority};
 use super::writer::QuorumFailure;
 use super::{Answer, Call, LoggerId, Manifest, SegmentState, TxId};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 use crate::protocols::Outbox;
 
 /// The decisions that a planted bug replaces.
@@ -341,7 +342,9 @@ fn merge<'a>(
 
     let mut streams: Vec<Stream> = Vec::new();
     for (segment, logger) in all {
-        match streams.last_mut().filter(|stream| stream.start == segment.start) {
+        match streams.last_mut().filter(|stream| {
+            mutation!("qjm/duplicate-streams", stream.start == segment.start, false)
+        }) {
             Some(stream) if stream.in_progress == segment.in_progress => {
                 stream.sources.push((logger, segment.end));
             }

@@ -9,6 +9,7 @@ use super::messages::{Answer, Effect, Update, Updated, Verdict};
 use super::replica::{Effects, Replica};
 use super::types::{Entry, OpId, Server, Wait};
 use crate::engine::time::Monotonic;
+use crate::mutation;
 
 impl<C: Clone> Replica<C> {
     /// `UpdateConsensus`
@@ -58,7 +59,14 @@ impl<C: Clone> Replica<C> {
 
     /// It has heard its leader, or still writes what that has sent.
     pub fn stays_loyal(&mut self, now: Monotonic, out: &mut Effects<C>) {
-        self.snooze(Wait::exactly(self.settings.silence_max), out);
+        self.snooze(
+            mutation!(
+                "raft/random-failure-timeout",
+                Wait::exactly(self.settings.silence_max),
+                Wait::about(self.settings.silence_max)
+            ),
+            out,
+        );
         self.loyal_until = now.after(self.settings.silence_max);
     }
 

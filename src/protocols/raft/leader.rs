@@ -12,6 +12,7 @@ use super::peer::{Exchange, Peer};
 use super::replica::{Effects, Replica};
 use super::types::{Content, Entry, OpId, Server, Wait};
 use crate::engine::time::Monotonic;
+use crate::mutation;
 
 /// What a replica knows while it leads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -82,7 +83,9 @@ impl<C: Clone> Replica<C> {
     /// `SignalRequest`: whoever lacks something gets it.
     pub(super) fn signal(&mut self, now: Monotonic, out: &mut Effects<C>) {
         for at in 0..self.leading.as_ref().map_or(0, |leading| leading.peers.len()) {
-            self.ask(at, false, now, out);
+            if !mutation!("raft/replicate-on-heartbeat") {
+                self.ask(at, false, now, out);
+            }
         }
     }
 

@@ -5,6 +5,7 @@
 //! Modelled on: point-in-time recovery of MariaDB (`mariabackup --copy-back`, `mariadb-binlog
 //! --stop-position`).
 
+use crate::mutation;
 /// Positions in the log: of the newest base backup without the mistake, and of the last transaction
 /// that can be replayed behind it, in front of the mistake and of the first gap. None: no backup is
 /// old enough.
@@ -16,7 +17,9 @@ pub fn way_back(
     let is_before = |position: u64| mistake.is_none_or(|mistake| position < mistake);
     let base = bases.filter(|base| is_before(*base)).max()?;
     let follow = |reached, position| {
-        let is_next = position == reached + 1 && is_before(position);
+        let is_next =
+            mutation!("rdbms/restore-skips-gap", position == reached + 1, reached < position)
+                && is_before(position);
         if is_next { position } else { reached }
     };
     Some((base, log.fold(base, follow)))

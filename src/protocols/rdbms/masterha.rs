@@ -7,6 +7,7 @@
 //! Left out: versions, filters and delays of replicas, which make some of them bad candidates.
 
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 /// Failures in a row after which the other checks count.
 const FAILURES_MAX: u32 = 4;
@@ -63,7 +64,11 @@ pub fn may_fail_over(
     if others.iter().any(|(wishes, received)| received.is_none() && !wishes.may_fail) {
         return Err(Refusal::AnotherIsDead);
     }
-    if last.is_some_and(|last| last < last_failover_minute) {
+    if mutation!(
+        "rdbms/ignore-last-failover",
+        last.is_some_and(|last| last < last_failover_minute),
+        false
+    ) {
         return Err(Refusal::TooEarly);
     }
     Ok(())

@@ -10,6 +10,7 @@
 //! Left out: pause, quorum commit, fail-safe mode, the watchdog.
 
 use super::standbys::Standby;
+use crate::mutation;
 
 /// What a member's own file says of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,7 +100,11 @@ pub fn decide(seen: &Seen, lag_max: u64) -> Act {
         Some(leader) if leader == seen.me => Act::Promote,
         Some(_) if own.writable => Act::Demote,
         Some(leader) => Act::Follow(leader),
-        None if own.writable || is_healthiest(seen, own, lag_max) => Act::Race,
+        None if own.writable
+            || mutation!("rdbms/promote-any-replica", is_healthiest(seen, own, lag_max), true) =>
+        {
+            Act::Race
+        }
         None => Act::Rest,
     }
 }
@@ -127,7 +132,7 @@ pub fn pick_standby(
     streaming: impl Iterator<Item = (Standby, Tags)>,
     present: Option<Standby>,
 ) -> Option<Standby> {
-    let fit = streaming.filter(|(_, tags)| !tags.nosync);
+    let fit = streaming.filter(|(_, tags)| mutation!("rdbms/ignore-nosync", !tags.nosync, true));
     fit.min_by_key(|(copy, tags)| (tags.nofailover, Some(*copy) != present)).map(|(copy, _)| copy)
 }
 

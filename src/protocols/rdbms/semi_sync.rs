@@ -11,6 +11,7 @@
 use std::collections::VecDeque;
 
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// The state of a source. Positions count its transactions.
 #[derive(Clone, Debug)]
@@ -41,7 +42,8 @@ impl SemiSync {
     /// A transaction is in the log. True: whoever committed it has to wait.
     pub fn logged(&mut self, position: u64, now: Monotonic) -> bool {
         self.last = position;
-        let waits = self.in_force && self.acknowledged < position;
+        let waits =
+            mutation!("rdbms/no-semi-sync", self.in_force && self.acknowledged < position, false);
         if waits {
             self.waiting.push_back((position, now));
         }

@@ -10,6 +10,7 @@
 use std::collections::VecDeque;
 
 use crate::collections::OrdMap;
+use crate::mutation;
 
 /// `synchronous_commit`
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -119,7 +120,7 @@ impl Standbys {
         let place = match self.level {
             Level::Off | Level::Local => return u64::MAX,
             Level::RemoteWrite => 0,
-            Level::On => 1,
+            Level::On => mutation!("rdbms/ack-before-flush", 1, 0),
             Level::RemoteApply => 2,
         };
         let Wanted { count, any, names } = &self.wanted;

@@ -10,6 +10,7 @@
 
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// The catalogds of one statestored.
 #[derive(Clone, Debug)]
@@ -60,7 +61,9 @@ impl Catalogds {
 
     fn becomes_active(&mut self, catalogd: ProcessId) -> bool {
         self.active = Some(catalogd);
-        self.waits = false;
+        if !mutation!("impala/repeat-startup-wait") {
+            self.waits = false;
+        }
         self.version += 1;
         true
     }

@@ -10,6 +10,7 @@
 //! Left out: priority by address.
 
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `MAX_NUM_RECEIVED_HEARTBEAT_IN_ACTIVE`
 const HEARD_IN_ACTIVE_MAX: u32 = 10;
@@ -186,7 +187,9 @@ impl Pair {
         self.found_peer = false;
         if subscribers == 0 {
             self.gives_up(now);
-        } else if !self.is_active && subscribers / 2 < without {
+        } else if !self.is_active
+            && mutation!("impala/no-subscriber-quorum", subscribers / 2 < without, true)
+        {
             self.becomes(true, now);
         }
     }

@@ -11,6 +11,7 @@ use super::rules::{Dials, ElectionRules};
 use super::types::{Link, Notification, Settings, Sid};
 use crate::collections::OrdMap;
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::protocols::Outbox;
 
 /// What the manager asks for.
@@ -104,7 +105,7 @@ impl Connections {
         let Some(peer) = self.peers.get_mut(&to) else { return out.ask(Effect::Close(link)) };
         peer.dialling = false;
         out.ask(Effect::Hello(link));
-        if self.me < to {
+        if mutation!("zab/no-sid-tie-break", self.me < to, false) {
             out.ask(Effect::Close(link)); // the other dials back
         } else {
             self.take(to, link, out);

@@ -12,6 +12,7 @@ use super::types::{Ballot, Epoch, Notification, PeerState, Round, Settings, Sid,
 use super::verifier::{QuorumVerifier, Views};
 use crate::collections::OrdMap;
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::protocols::Outbox;
 
 /// `finalizeWait`: silence from better votes that ends an election.
@@ -178,7 +179,13 @@ impl Election {
         match self.phase {
             Phase::Idle => {}
             Phase::Poll => self.tally(n, out),
-            Phase::Final if self.beats(&n.ballot, &self.proposal) => {
+            Phase::Final
+                if mutation!(
+                    "zab/ignore-late-vote",
+                    self.beats(&n.ballot, &self.proposal),
+                    false
+                ) =>
+            {
                 // Put back into the queue, of which it is then the head. Neither round nor state
                 // was looked at.
                 self.phase = Phase::Poll;

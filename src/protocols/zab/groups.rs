@@ -6,6 +6,7 @@
 
 use super::types::Sid;
 use crate::collections::OrdSet;
+use crate::mutation;
 
 /// The servers of each group, and their weights. Mostly there is none: each server has one vote.
 #[derive(Clone, Debug, Default)]
@@ -15,7 +16,7 @@ impl Groups {
     /// How many votes some servers have, and of how many. A group has one vote, unless it weighs
     /// nothing, and gives it to more than half of its weight.
     pub fn votes(&self, servers: &OrdSet<Sid>, voters: usize) -> (usize, usize) {
-        if self.0.is_empty() {
+        if mutation!("zab/ignore-weights", self.0.is_empty(), true) {
             return (servers.len(), voters);
         }
         let (mut won, mut all) = (0, 0);

@@ -4,6 +4,7 @@
 //! Never here: who writes the file; elections and ticks.
 //! Modelled on: ZooKeeper 3.8.4 `QuorumOracleMaj`.
 
+use crate::mutation;
 /// One server's `oraclePath`. It outlives the server's roles, not its process.
 #[derive(Clone, Copy, Debug)]
 pub struct Oracle {
@@ -21,7 +22,8 @@ impl Oracle {
 
     /// `updateNeedOracle`: only a leader does, when a follower comes and when a tick misses it.
     pub fn update_need(&mut self, has_follower: bool) {
-        self.is_needed = !has_follower && self.voters == 2;
+        self.is_needed =
+            mutation!("zab/no-oracle-recheck", !has_follower && self.voters == 2, false);
     }
 
     /// `containsQuorum`: whether any servers are a quorum, even none.

@@ -17,6 +17,7 @@ use super::log_thread::LogThread;
 use super::rules::{Ending, Keep, LogEnd, Rules};
 use super::types::{Epoch, PeerState, Settings, Vote, Zxid};
 use crate::engine::time::Monotonic;
+use crate::mutation;
 use crate::protocols::Outbox;
 
 #[derive(Clone, Debug)]
@@ -333,7 +334,7 @@ impl<M: Machine> Peer<M> {
     fn shut_down(&mut self, turn: Turn<'_, M>) {
         let volume = turn.volume;
         let Role::ShuttingDown { keep, waits_for_log: true } = self.role else { return };
-        if !self.core.log.idle() {
+        if mutation!("zab/no-wait-for-log", !self.core.log.idle(), false) {
             return;
         }
         let (memory, disk) = (self.core.db.last_processed(), volume.last_logged());

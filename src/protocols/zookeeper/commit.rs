@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 
 use super::types::{Cxid, SessionId};
 use crate::collections::OrdMap;
+use crate::mutation;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Waiting<R> {
@@ -42,7 +43,13 @@ impl<R> CommitProcessor<R> {
     /// A request of a client of this server. Returned: it passes at once. `write` is its number
     /// if it needs a commit (`Request::needs_commit`).
     pub fn submit(&mut self, session: SessionId, write: Option<Cxid>, request: R) -> Option<R> {
-        if write.is_none() && !self.waiting.contains_key(&session) {
+        if write.is_none()
+            && mutation!(
+                "zookeeper/read-overtakes-write",
+                !self.waiting.contains_key(&session),
+                true
+            )
+        {
             return Some(request);
         }
         self.waiting.entry(session).or_default().push_back(Waiting { write, request });

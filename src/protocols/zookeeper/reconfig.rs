@@ -9,6 +9,7 @@ use super::prep::{Prepared, Source};
 use super::sessions::SessionTracker;
 use super::types::{Code, SessionTxn, Txn};
 use crate::collections::OrdSet;
+use crate::mutation;
 use crate::protocols::zab::rules::majority;
 use crate::protocols::zab::{Sid, Views, Voters};
 
@@ -44,7 +45,7 @@ impl Reconfig {
             Err(Code::ReconfigInProgress)
         } else if of < 2 {
             Err(Code::BadArguments)
-        } else if !majority(there, of) {
+        } else if mutation!("zookeeper/reconfig-without-quorum", !majority(there, of), false) {
             Err(Code::NewConfigNoQuorum)
         } else {
             Ok(voters)

@@ -8,6 +8,7 @@
 
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 use super::bugs::SessionRules;
 use super::types::{Code, SessionId};
@@ -203,10 +204,14 @@ impl SessionTracker {
 
     fn enter_bucket(&mut self, session: SessionId, timeout: SimDuration, now: Monotonic) {
         self.longest = self.longest.max(timeout);
-        let due_ms = self.grid(millis(now) + timeout.as_millis());
+        let due_ms = mutation!(
+            "zookeeper/no-expiry-buckets",
+            self.grid(millis(now) + timeout.as_millis()),
+            millis(now) + timeout.as_millis()
+        );
         let known = self.sessions.get_mut(&session).expect("only known sessions have a bucket");
         let before = known.bucket_ms.replace(due_ms);
-        if before != Some(due_ms) {
+        if mutation!("zookeeper/no-session-expiry", before != Some(due_ms), false) {
             self.leave_bucket(session, before);
             self.buckets.entry(due_ms).or_default().insert(session);
         }

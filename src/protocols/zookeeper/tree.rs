@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::protocols::zab::{Machine, Voters};
 
 use super::types::{
@@ -52,7 +53,7 @@ impl Machine for DataTree {
     /// `processTxn` calls itself for each part of a multi, and holds no lock between them.
     fn midway(&self, zxid: Zxid, entry: &Arc<SessionTxn>) -> Option<DataTree> {
         let Txn::Multi(parts) = &entry.txn else { return None };
-        (1 < parts.len() && !is_refused(parts)).then(|| {
+        (mutation!("zab/atomic-multi", 1 < parts.len(), false) && !is_refused(parts)).then(|| {
             let mut tree = self.clone();
             tree.apply_multi(zxid, entry.session, &parts[..1], &mut Vec::new());
             tree

@@ -8,6 +8,7 @@
 use super::tree::DataTree;
 use super::types::{Answer, Change, ChangeKind, Code, Path, Read, WatchSet};
 use crate::collections::{OrdMap, OrdSet};
+use crate::mutation;
 
 /// A connection of this server, by the number that the server gave it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,7 +52,9 @@ impl Watches {
             };
             match change.kind {
                 ChangeKind::Deleted | ChangeKind::ChildrenChanged => {
-                    told.extend(self.child.remove(&change.path).unwrap_or_default());
+                    if !mutation!("zookeeper/no-child-watch") {
+                        told.extend(self.child.remove(&change.path).unwrap_or_default());
+                    }
                 }
                 ChangeKind::Created | ChangeKind::DataChanged => {}
             }

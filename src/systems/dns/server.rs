@@ -15,6 +15,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Gate, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::Fact;
+use crate::mutation;
 
 /// The name leads where it does now.
 const MOVED: Gate = Gate::named("dns/moved");
@@ -66,7 +67,7 @@ impl<I: Interface> NameServer<I> {
 
     fn answer(&mut self, now: Monotonic) -> Option<ProcessId> {
         if let Some((address, since)) = self.copy
-            && now.since(since) < self.ttl
+            && mutation!("dns/no-resolver-cache", now.since(since) < self.ttl, false)
         {
             return Some(address);
         }
@@ -89,7 +90,7 @@ impl<I: Interface> NameServer<I> {
             ctx.abort(conn);
         }
         server.against = if good == server.healthy { 0 } else { server.against + 1 };
-        if self.threshold <= server.against {
+        if mutation!("dns/no-failure-threshold", self.threshold, 1) <= server.against {
             (server.healthy, server.against) = (good, 0);
             let name = if good { HEALTHY.note() } else { UNHEALTHY.note() };
             let fields = [u64::from(server.process.0), 0, 0, 0];

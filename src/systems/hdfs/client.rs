@@ -25,6 +25,7 @@ use crate::engine::distributions::{exponential, uniform};
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{Action, Fact, OpId, Outcome};
+use crate::mutation;
 use crate::systems::{Arrival, Operations};
 
 const START_PHASE: dice::Purpose = dice::Purpose::named("hdfs-client/start-phase");
@@ -365,7 +366,7 @@ impl HdfsClient {
         }
         for op in covered {
             let present = is_there(op);
-            if present {
+            if mutation!("hdfs-client/audit-always-finds", present, true) {
                 audit.present += 1;
             } else {
                 audit.absent += 1;

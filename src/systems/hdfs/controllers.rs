@@ -20,6 +20,7 @@ use crate::engine::config::Config;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Port, Process};
 use crate::engine::world::World;
+use crate::mutation;
 use crate::protocols::elector::Rules;
 use crate::protocols::elector::bugs::BUGS;
 use crate::protocols::with_planted;
@@ -215,7 +216,7 @@ fn quorum(population: &Population, placed: &Placed) -> Result<Vec<(ProcessId, Po
         population.named(name).ok_or_else(|| format!("{}: unknown process {name}", key.name))
     };
     let list = placed.config.get(key);
-    let servers = match list.is_empty() {
+    let servers = match mutation!("zkfc/ignore-server-list", list.is_empty(), true) {
         true => population.serving(ZOOKEEPER, placed.group.as_deref()),
         false => list.split(',').map(str::trim).map(named).collect::<Result<_, _>>()?,
     };

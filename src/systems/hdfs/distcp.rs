@@ -23,6 +23,7 @@ use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::engine::volume::{FileName, Record};
 use crate::history::Fact;
+use crate::mutation;
 use crate::protocols::namenode::namespace::Name;
 use crate::protocols::namenode::trash::is_trash;
 use crate::systems::NoteSpec;
@@ -218,7 +219,10 @@ impl DistCp {
         self.hdfs.start(ctx);
         let common = ctx.records::<Common>(COMMON).and_then(|file| file.last());
         if let Some(Common(snapshot, theirs)) = common {
-            (self.common, self.theirs) = (Some(*snapshot), theirs.clone());
+            (self.common, self.theirs) = (
+                Some(*snapshot),
+                mutation!("sites/forget-remote-writers", theirs.clone(), OrdSet::new()),
+            );
         }
         ctx.listen::<CopyJob>(JOB_PORT);
         if !self.interval.is_zero() {

@@ -19,6 +19,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
 use crate::history::{ContentHash, Fact, OpId, Position, ResourceName, ServiceName};
+use crate::mutation;
 use crate::systems::NoteSpec;
 use crate::systems::hdfs::keys::HADOOP_3_4;
 
@@ -170,7 +171,9 @@ impl DualIngest {
 
     /// Its own site has the file: the other one gets it in its turn.
     pub(super) fn stored(&mut self, file: (OpId, File), hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
-        self.queue.push_back(file);
+        if !mutation!("sites/no-dual-ingest") {
+            self.queue.push_back(file);
+        }
         if self.step.is_none() {
             self.look(hdfs, ctx);
         }

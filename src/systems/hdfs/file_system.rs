@@ -14,6 +14,7 @@ use crate::clients::retry::{
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::dice::{self, below};
+use crate::mutation;
 use crate::protocols::{Bug, Difficulty, with_planted};
 
 const NAMENODE_ORDER: dice::Purpose = dice::Purpose::named("hdfs-client/namenode-order");
@@ -57,12 +58,13 @@ impl ClientOptions {
     /// one NameNode nothing else is (`createNonHAProxy`), but for connects that timed out.
     pub fn new(config: &Config, namenodes: Vec<ServerAddress>) -> ClientOptions {
         let count = |key| u32::try_from(config.get(key)).unwrap_or(u32::MAX);
-        let (on_timeouts, max_failovers) = if namenodes.len() == 1 {
-            (count(hadoop_ipc_keys::IPC_CLIENT_CONNECT_MAX_RETRIES_ON_TIMEOUTS), 0)
-        } else {
-            let on_timeouts = count(keys::DFS_CLIENT_FAILOVER_CONNECTION_RETRIES_ON_TIMEOUTS);
-            (on_timeouts, count(keys::DFS_CLIENT_FAILOVER_MAX_ATTEMPTS))
-        };
+        let (on_timeouts, max_failovers) =
+            if mutation!("hdfs-client/ha-retries-without-ha", namenodes.len() == 1, false) {
+                (count(hadoop_ipc_keys::IPC_CLIENT_CONNECT_MAX_RETRIES_ON_TIMEOUTS), 0)
+            } else {
+                let on_timeouts = count(keys::DFS_CLIENT_FAILOVER_CONNECTION_RETRIES_ON_TIMEOUTS);
+                (on_timeouts, count(keys::DFS_CLIENT_FAILOVER_MAX_ATTEMPTS))
+            };
         let class = config.get(keys::DFS_CLIENT_FAILOVER_PROXY_PROVIDER);
         let observes = class.rsplit('.').next() == Some("ObserverReadProxyProvider");
         let observers = (observes && 1 < namenodes.len()).then(|| ObserverOptions {
@@ -151,7 +153,11 @@ pub fn linear_retry(config: &Config) -> Option<LinearRetry> {
 
 /// `getFailoverProxyProviderClass`: the key counts only with the nameservice behind it.
 fn refusal(config: &Config) -> Option<&'static str> {
-    if !config.get(keys::HADR_CLIENT_NEEDS_PROVIDER) {
+    if mutation!(
+        "hdfs-client/provider-optional",
+        !config.get(keys::HADR_CLIENT_NEEDS_PROVIDER),
+        true
+    ) {
         return None;
     }
     let key = keys::DFS_CLIENT_FAILOVER_PROXY_PROVIDER;

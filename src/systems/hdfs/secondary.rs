@@ -26,6 +26,7 @@ use crate::engine::id::{FlowId, ProcessId};
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Port, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{Fact, Position, ResourceName};
+use crate::mutation;
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::image::Image;
 use crate::protocols::namenode::rules::Rules;
@@ -162,7 +163,9 @@ impl SecondaryNameNode {
 
     fn on_answer(&mut self, response: NamenodeResponse, ctx: &mut Ctx<'_>) {
         match (&self.doing, response) {
-            (Doing::Counting(_), NamenodeResponse::TxId(txid)) if self.is_due(txid) => {
+            (Doing::Counting(_), NamenodeResponse::TxId(txid))
+                if mutation!("namenode/checkpoint-every-poll", self.is_due(txid), true) =>
+            {
                 let call = self.ask(NamenodeRequest::RollEditLog, ctx);
                 self.doing = Doing::Rolling(call);
             }

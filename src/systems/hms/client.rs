@@ -13,6 +13,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{Fact, OpId, Outcome, ServiceName};
+use crate::mutation;
 use crate::systems::{Operation, Operations};
 
 /// The first kind of its threads' timers, each with [`TableCalls::TIMER_KINDS`].
@@ -334,7 +335,10 @@ impl<C: TableCalls> TableClient<C> {
             let at = rows.binary_search_by_key(&TableName { database, table: *table }, |row| row.0);
             at.is_ok_and(|at| rows[at].1 != TableName::HALF)
         };
-        if !more && !is_there(&SPARE) && !self.acknowledged.iter().all(is_whole) {
+        if !more
+            && mutation!("hms/trust-any-listing", !is_there(&SPARE), false)
+            && !self.acknowledged.iter().all(is_whole)
+        {
             return self.doubt(ctx);
         }
         let is_judged = |table: u32| table != SPARE && !self.overtaken.contains(&table);

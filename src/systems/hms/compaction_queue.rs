@@ -10,6 +10,7 @@ use super::script::Next;
 use super::txns::{answer, change};
 use crate::clients::jdbc::wire::{Reply, Row, Statement};
 use crate::engine::id::HostId;
+use crate::mutation;
 
 /// `CQ_ID` above `CQ_STATE`: [`DONE`], [`INITIATED`], or else the host that is at work.
 const QUEUE: Row = Row { table: 10, id: 0 };
@@ -39,7 +40,8 @@ fn take_back(id: u64, state: u32) -> Next {
 pub(super) fn go_on(request: CompactionRequest, reply: Reply) -> Next {
     let done = answer(HmsResponse::Done);
     if let Reply::Rows(late) = reply {
-        return late.first().map_or(done, |(row, _)| take_back(row.id, INITIATED));
+        return mutation!("hms/no-compaction-timeout", late.first(), None)
+            .map_or(done, |(row, _)| take_back(row.id, INITIATED));
     }
     let Reply::Found(row) = reply else { return Next::Fail };
     let (id, state) = row.map_or((0, DONE), |row| (row >> 32, row as u32));

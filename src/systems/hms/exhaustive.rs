@@ -9,6 +9,7 @@ use super::bugs::{BUGS, Rules};
 use super::script::{self, Next};
 use crate::clients::jdbc::wire::{Reply, Row, SqlError, Statement};
 use crate::collections::OrdMap;
+use crate::mutation;
 use crate::protocols::with_planted;
 
 /// A call at a Metastore.
@@ -107,7 +108,9 @@ impl Store {
             | Statement::FlushLogs => Reply::Done,
         };
         let is_write = matches!(asked, Statement::Insert(..) | Statement::Put(..));
-        if answer.is_some() || is_write && !self.has_transactions {
+        if answer.is_some()
+            || is_write && mutation!("hms/always-transactional", !self.has_transactions, false)
+        {
             self.rows.extend(call.changes.drain(..));
             call.locks.clear();
         }

@@ -22,6 +22,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, ResourceName};
+use crate::mutation;
 use crate::systems::NoteSpec;
 
 /// A connection was lost while the pool took it back.
@@ -291,7 +292,7 @@ impl<W> Handler<W> {
             worker.trips = rest;
         }
         let next = match worker.trips.first() {
-            Some(trip) if trip.pool != worker.pool => {
+            Some(trip) if mutation!("hms/single-pool", trip.pool != worker.pool, false) => {
                 let database = worker.database.take().expect("it has just been answered");
                 self.pools[worker.pool].give_back(database, ctx);
                 return self.borrow(ticket, ctx);
@@ -418,7 +419,9 @@ impl<W> Handler<W> {
                 self.borrow(ticket, ctx);
             }
             Loss::Fails => self.end(ticket, ctx),
-            Loss::Sticks if self.options.sessions_stick => {
+            Loss::Sticks
+                if mutation!("hms/drop-dead-connection", self.options.sessions_stick, false) =>
+            {
                 self.sessions.entry(worker.session).or_default().is_stuck = true;
                 ctx.note(Fact::Noted { name: STUCK.note(), fields: [0; 4] });
                 self.repeat(ticket, ctx);
@@ -432,7 +435,8 @@ impl<W> Handler<W> {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
         worker.looks_again = false;
         worker.failures += 1;
-        if worker.failures <= self.options.retry_attempts {
+        if mutation!("hms/no-handler-retry", worker.failures <= self.options.retry_attempts, false)
+        {
             ctx.arm(self.options.retry_interval, Tag::with(self.options.base_kind, ticket.0));
         } else {
             self.end(ticket, ctx);

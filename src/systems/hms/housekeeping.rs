@@ -20,6 +20,7 @@ use crate::engine::id::HostId;
 use crate::engine::process::{Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, ResourceName, Role, Term};
+use crate::mutation;
 use crate::systems::NoteSpec;
 
 /// A Metastore has the lease.
@@ -206,7 +207,11 @@ impl Housekeeping {
     fn turn(&mut self, lock: u64, nth: u32) -> Call {
         self.lease = Lease::Waits(lock, nth);
         let request = match nth % 3 {
-            0 => TxnRequest::PerformTimeOuts(self.options.timeout),
+            0 => mutation!(
+                "hms/no-lock-expiry",
+                TxnRequest::PerformTimeOuts(self.options.timeout),
+                TxnRequest::CheckLock(lock)
+            ),
             _ => TxnRequest::CheckLock(lock),
         };
         (Duty::Lease, request)

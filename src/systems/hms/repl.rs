@@ -20,6 +20,7 @@ use crate::engine::process::{ConnEvent, Input, Interface, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::engine::volume::{FileName, Record};
 use crate::history::Fact;
+use crate::mutation;
 use crate::systems::{CommandSpec, NoteSpec};
 
 pub(super) const ROLE: &str = "hive-repl";
@@ -156,7 +157,13 @@ impl HiveRepl {
         let at = ctx.now().monotonic;
         self.tables.clear();
         match self.cursor {
-            Some(cursor) if self.events_live < at.since(cursor.at) => {
+            Some(cursor)
+                if mutation!(
+                    "hms/ignore-expired-events",
+                    self.events_live < at.since(cursor.at),
+                    false
+                ) =>
+            {
                 ctx.note(Fact::Noted { name: STUCK.note(), fields: [0; 4] });
             }
             Some(Cursor { event, .. }) => {

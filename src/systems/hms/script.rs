@@ -13,6 +13,7 @@ use super::bugs::Rules;
 use super::{compaction_queue, txns};
 use crate::clients::jdbc::wire::{Reply, Row, SqlError, Statement};
 use crate::clients::metastore::wire::PAGE;
+use crate::mutation;
 
 const TBLS: u16 = 1;
 const NOTIFICATION_SEQUENCE: u16 = 2;
@@ -166,7 +167,11 @@ fn change(
         }
         (Statement::Insert(row, _) | Statement::Put(row, _), Reply::Done) if row.table == TBLS => {
             let sequence = match rules.locks_sequence {
-                true => Statement::Lock(SEQUENCE),
+                true => mutation!(
+                    "hms/unlocked-event-sequence",
+                    Statement::Lock(SEQUENCE),
+                    Statement::Read(SEQUENCE)
+                ),
                 false => Statement::Read(SEQUENCE),
             };
             Next::Ask(sequence, 1)

@@ -16,6 +16,7 @@ use crate::clients::metastore::wire::HmsMessage;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::systems::hdfs::api::DfsClient;
 
 /// `signalOtherThreadsToStart` looks so often whether the port is open.
@@ -111,7 +112,10 @@ impl Metastore {
                 ctx.discard(slot); // of a database or a NameNode that was given up
             } else if let HmsMessage::Call(number, request) = ctx.take::<ThriftHiveMetastore>(slot)
             {
-                match (self.warehouse.as_mut(), request.makes()) {
+                match (
+                    mutation!("hms/no-table-directory", self.warehouse.as_mut(), None),
+                    request.makes(),
+                ) {
                     (Some(warehouse), Some(_)) => {
                         warehouse.mkdirs((conn, number, request), ctx);
                     }

@@ -15,6 +15,7 @@ use super::compaction_queue;
 use super::script::Next;
 use crate::clients::jdbc::wire::{Reply, Row, Statement};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 const NEXT_TXN_ID: Row = Row { table: 4, id: 0 };
 const NEXT_LOCK_ID: Row = Row { table: 5, id: 0 };
@@ -125,7 +126,11 @@ pub(super) fn go_on(request: TxnRequest, asked: Statement, reply: Reply) -> Next
         }
         (Statement::Scan(first, number), Reply::Rows(locks)) => {
             let lock = first.id + u64::from(number);
-            let is_acquired = locks.iter().all(|(other, _)| lock <= other.id);
+            let is_acquired = mutation!(
+                "hms/always-grant-lock",
+                locks.iter().all(|(other, _)| lock <= other.id),
+                locks.len() < usize::MAX
+            );
             answer(HmsResponse::Lock(lock, is_acquired))
         }
         (Statement::Stale(HL_LAST_HEARTBEAT, age), Reply::Rows(locks)) => {

@@ -17,6 +17,7 @@ use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 /// What becomes of a query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,7 +104,11 @@ impl<Q> Admission<Q> {
     /// `TryDequeue`, `GetMaxToDequeue`: of what is free this coordinator takes the share that its
     /// queue has of all queues, but one at least.
     pub(super) fn dequeue(&mut self) -> Vec<Q> {
-        let free = self.max_requests.saturating_sub(self.own.running + self.others.running);
+        let free = self.max_requests.saturating_sub(mutation!(
+            "impala/local-admission-only",
+            self.own.running + self.others.running,
+            self.own.running
+        ));
         let queued = self.own.queued + self.others.queued;
         if free == 0 || self.own.queued == 0 {
             return Vec::new();

@@ -18,6 +18,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::Fact;
+use crate::mutation;
 use crate::systems::hms::api::TableName;
 
 /// The kind of the timer for [`Coordinator::look_for_silence`].
@@ -230,7 +231,9 @@ impl Coordinator {
         match ending {
             Ending::Well => {}
             Ending::Unreachable(daemon) if daemon != ctx.me() => {
-                blacklist(daemon, &mut peers.membership, ctx);
+                if !mutation!("impala/no-blacklisting") {
+                    blacklist(daemon, &mut peers.membership, ctx);
+                }
                 query.avoids.push(daemon);
             }
             // Another try would have the same coordinator, and find no more.

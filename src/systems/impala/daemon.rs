@@ -28,6 +28,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, Role};
+use crate::mutation;
 use crate::protocols::statestore::bugs::Rules;
 use crate::systems::hdfs::api::DfsClient;
 use crate::systems::hms::api::{HmsRequest, HmsResponse};
@@ -121,7 +122,9 @@ impl Impalad {
     /// `Frontend::WaitForCatalog`: nobody is served before it knows of a catalogd.
     fn look_for_catalog(&mut self, ctx: &mut Ctx<'_>) {
         let catalog = self.catalog.as_ref().filter(|_| self.subscriber.has_topics());
-        if !self.is_ready && catalog.is_none_or(Catalog::is_ready) {
+        if !self.is_ready
+            && mutation!("impala/serve-before-catalog", catalog.is_none_or(Catalog::is_ready), true)
+        {
             self.is_ready = true;
             ctx.open_gate(HAS_CATALOG);
         }

@@ -20,6 +20,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::ContentHash;
+use crate::mutation;
 use crate::systems::hdfs::api::client_namenode::{
     ClientRequest, ClientResponse, FilePath, FileStatus,
 };
@@ -94,7 +95,9 @@ impl Files {
     pub(super) fn new(hdfs: Option<(DfsClient, bool)>) -> Files {
         let has_datanodes = hdfs.as_ref().is_some_and(|(_, has_datanodes)| *has_datanodes);
         Files {
-            hdfs: hdfs.map(|(client, _)| client.with_handles()),
+            hdfs: hdfs.map(|(client, _)| {
+                mutation!("impala/no-file-handle-cache", client.with_handles(), client)
+            }),
             has_datanodes,
             prepared: 0,
             calls: OrdMap::new(),

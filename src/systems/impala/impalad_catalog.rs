@@ -18,6 +18,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Tag, Timer};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::systems::hms::api::TableName;
 
 const ASK_AGAIN: u32 = 0x33;
@@ -75,7 +76,9 @@ impl ImpaladCatalog {
             Some(Known::Loaded(definition)) => Ok(Some(*definition)),
             Some(Known::Failed) => Err(()),
             None if table.database < TableName::STOCK => Ok(None),
-            Some(Known::Name) | None => return false,
+            Some(Known::Name) | None => {
+                mutation!("impala/no-wait-for-table", return false, Ok(Some(0)))
+            }
         };
         self.planned.push_back((asked, statement, found));
         true

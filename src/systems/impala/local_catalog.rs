@@ -18,6 +18,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 use crate::systems::hms::api::{HmsResponse, TableName};
 
 const REPLAN: u32 = 0x32;
@@ -273,7 +274,9 @@ impl LocalCatalog {
     /// `updateCatalogCache`
     pub(super) fn update(&mut self, delta: &Delta) {
         self.witness(delta.reset);
-        delta.tables.iter().for_each(|(_, (name, _))| self.forget(*name));
+        if !mutation!("impala/ignore-topic-invalidation") {
+            delta.tables.iter().for_each(|(_, (name, _))| self.forget(*name));
+        }
     }
 
     pub(super) const fn tag_name(tag: Tag) -> Option<&'static str> {

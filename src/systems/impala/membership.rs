@@ -9,6 +9,7 @@ use std::sync::Arc;
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `PROBATION_TIMEOUT_MULTIPLIER`
 const PROBATION: u64 = 5;
@@ -59,7 +60,7 @@ impl Membership {
         let mut blacklist = if is_delta { base.blacklist } else { OrdMap::new() };
         blacklist.retain(|listed, _| members.contains(listed));
         let new = Snapshot { members, blacklist };
-        if in_grace {
+        if mutation!("impala/no-grace-period", in_grace, false) {
             self.recovering = Some(new);
         } else {
             self.current = new;
@@ -105,7 +106,7 @@ impl Membership {
         let times = match known {
             Some(entry) if self.age(&entry, now) <= self.span(entry.times) => return false,
             Some(entry) if self.age(&entry, now) <= self.span(entry.times).times(PROBATION) => {
-                entry.times + 1
+                mutation!("impala/constant-blacklist-timeout", entry.times + 1, 1)
             }
             _ => 1,
         };

@@ -24,6 +24,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::Fact;
+use crate::mutation;
 use crate::protocols::statestore::bugs::Rules;
 
 /// `SLEEP_INTERVAL_MS`
@@ -303,7 +304,9 @@ impl Subscriber {
                 }
                 let other =
                     known.map(|at| 1 - at).filter(|other| asks && *other < self.stubs.len());
-                if let Some(other) = other.filter(|other| self.stubs[*other].is_locked) {
+                if let Some(other) = other.filter(|other| {
+                    mutation!("impala/reply-while-registering", self.stubs[*other].is_locked, false)
+                }) {
                     self.waiting.push((other, conn));
                     return None;
                 }

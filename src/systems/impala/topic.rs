@@ -8,6 +8,7 @@
 //! Left out: deletions, functions, privileges.
 
 use crate::collections::OrdMap;
+use crate::mutation;
 use crate::systems::hms::api::TableName;
 
 /// What a catalogd knows of a table.
@@ -77,7 +78,7 @@ impl Topic {
 
     /// What a catalogd has published up to a version.
     pub(super) fn take(&mut self, last: u64, delta: &Delta) {
-        if self.reset != delta.reset {
+        if mutation!("impala/keep-old-catalog", self.reset != delta.reset, false) {
             *self = Topic { reset: delta.reset, ..Topic::default() };
         }
         self.last = last;

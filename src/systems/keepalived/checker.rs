@@ -8,6 +8,7 @@
 
 use crate::engine::Standing;
 use crate::engine::time::SimDuration;
+use crate::mutation;
 
 /// How servers are checked.
 #[derive(Clone, Copy, Debug)]
@@ -45,7 +46,10 @@ impl Checker {
     pub(super) fn ended(&mut self, good: bool) -> SimDuration {
         let counts = self.is_up || !self.has_run;
         self.has_run = true;
-        if !good && self.is_up && self.retried < self.patience.retry {
+        if !good
+            && self.is_up
+            && mutation!("keepalived/no-check-retry", self.retried < self.patience.retry, false)
+        {
             self.retried += 1;
             return self.patience.delay_before_retry;
         }

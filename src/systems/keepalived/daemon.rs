@@ -14,6 +14,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::history::Fact;
+use crate::mutation;
 use crate::protocols::vrrp::{self, Effect, Instance, State};
 
 const ADVERT: u32 = 1;
@@ -127,7 +128,10 @@ impl<I: Interface> Keepalived<I> {
             ctx.abort(conn);
         }
         ctx.arm(self.interval, Tag::new(CHECK));
-        self.steps(vrrp::Input::Checked(good), ctx);
+        self.steps(
+            vrrp::Input::Checked(mutation!("keepalived/ignore-failed-check", good, true)),
+            ctx,
+        );
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {

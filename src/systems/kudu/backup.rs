@@ -17,6 +17,7 @@ use crate::engine::distributions::uniform;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::Fact;
+use crate::mutation;
 use crate::systems::NoteSpec;
 use crate::systems::hdfs::api::copy_job::{CopyJob, JOB_PORT, JobMessage};
 
@@ -119,7 +120,13 @@ impl KuduBackup {
             if let Some((last, _)) = rows.last().filter(|_| PAGE <= rows.len()) {
                 self.scan(tablet, last + 1, ctx);
             }
-            let new = rows.into_iter().filter(|(key, _)| !self.copied.contains(key));
+            let new = rows.into_iter().filter(|(key, _)| {
+                mutation!(
+                    "kudu/backup-copies-nothing",
+                    !self.copied.contains(key),
+                    self.copied.contains(key)
+                )
+            });
             self.found.extend(new.map(|row| (tablet, row)));
         } else {
             self.failed = true;

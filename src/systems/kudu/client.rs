@@ -12,6 +12,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::digest::hash;
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
 use crate::history::{Fact, OpId, Outcome, ServiceName};
+use crate::mutation;
 use crate::systems::{Operation, Operations};
 
 /// The first kind of its library's timers.
@@ -117,7 +118,9 @@ impl UpsertClient {
         };
         let last = rows.last().map(|(key, _)| *key).filter(|key| PAGE <= rows.len() && *key < end);
         let found = self.compare(tablet, &rows, last.map_or(end, |last| last + 1));
-        if self.believed != Some(tablet) && found.iter().any(|(_, present)| !present) {
+        if mutation!("kudu/trust-any-scan", self.believed != Some(tablet), false)
+            && found.iter().any(|(_, present)| !present)
+        {
             self.reads = Some((tablet, from));
             let spare = (end - 1, 0); // no operation has that number
             return self.kudu.begin(AUDIT | spare.0, TabletRequest::Write(tablet, spare), ctx);

@@ -19,6 +19,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::ResourceName;
+use crate::mutation;
 use crate::protocols::raft::{
     Answer, Ballot, Change, Config as Group, Effects, Entry, OpId, Reign, Replica, Request, Rules,
     Server, Settings, Silence,
@@ -75,7 +76,7 @@ impl ConsensusOptions {
                 rules: Rules::HONEST,
             },
             rpc_timeout: config.get(keys::CONSENSUS_RPC_TIMEOUT),
-            syncs_log: config.get(keys::LOG_FORCE_FSYNC_ALL),
+            syncs_log: mutation!("kudu/always-fsync", config.get(keys::LOG_FORCE_FSYNC_ALL), true),
             syncs_votes: config.get(keys::CMETA_FORCE_FSYNC),
             resources,
         })

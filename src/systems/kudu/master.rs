@@ -18,6 +18,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::protocols::raft::{Config as Group, Content, Server};
 
 const START: u32 = 1;
@@ -63,7 +64,15 @@ impl Process for Master {
                 ctx.listen::<Krpc<MasterService>>(MASTER_PORT);
                 ctx.listen::<Krpc<ConsensusService>>(CONSENSUS_PORT);
                 let mut consensus = Consensus::start(Arc::clone(&self.options.consensus), ctx);
-                consensus.create(CATALOG, Group::of(self.options.masters.iter().copied()), ctx);
+                consensus.create(
+                    CATALOG,
+                    mutation!(
+                        "kudu/single-master",
+                        Group::of(self.options.masters.iter().copied()),
+                        Group::of(self.options.masters.iter().copied().take(1))
+                    ),
+                    ctx,
+                );
                 let catalog = Catalog::new(self.options.catalog.clone());
                 let mut node = Node { consensus, catalog, ready_in: None };
                 node.hear(ctx);

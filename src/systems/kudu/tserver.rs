@@ -23,6 +23,7 @@ use crate::engine::flow::FlowProgress;
 use crate::engine::id::{FlowId, ProcessId};
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::protocols::raft::{Content, Entry, OpId};
 
 const START: u32 = 1;
@@ -190,7 +191,9 @@ impl Node {
                 }
                 return;
             }
-            Ask::StartCopy(tablet, from) => self.consensus.fetch(tablet, from, ctx),
+            Ask::StartCopy(tablet, from) => {
+                mutation!("kudu/no-tablet-copy", self.consensus.fetch(tablet, from, ctx), ())
+            }
             Ask::Create(tablet, group) => self.consensus.create(tablet, group, ctx),
             Ask::Change(tablet, change, seen) => self.consensus.change(tablet, (change, seen), ctx),
             Ask::Delete(tablet, newer) => {

@@ -15,6 +15,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::history::Fact;
+use crate::mutation;
 
 const CHECK: u32 = 1;
 const CHECK_OVER: u32 = 2;
@@ -234,7 +235,11 @@ impl<I: Interface> Balancer<I> {
     }
 
     fn was_active(&mut self, session: u64, ctx: &mut Ctx<'_>) {
-        let Some(idle_max) = self.options.idle_max else { return };
+        let Some(idle_max) =
+            mutation!("proxy/no-idle-timeout", self.options.idle_max, None::<SimDuration>)
+        else {
+            return;
+        };
         if let Some(at) = self.sessions.get_mut(&session).filter(|at| at.connected) {
             ctx.rearm(&mut at.limit, idle_max, Tag::with(IDLE, session));
         }

@@ -7,6 +7,7 @@
 use super::balancer::{Balancer, Options, Question};
 use super::keys::{self, HAPROXY_2_6};
 use crate::engine::process::{Interface, Port, Process};
+use crate::mutation;
 use crate::systems::hms::api::{HMS_PORT, ThriftHiveMetastore};
 use crate::systems::impala::api::{HS2_PORT, ImpalaHiveServer2};
 use crate::systems::rdbms::api::{MYSQL_PORT, MySql, Packet, Reply, Statement};
@@ -104,7 +105,11 @@ pub const SYSTEM: System = System {
 /// `SELECT @@read_only`, by a program that answers with 200 or 503.
 fn is_primary() -> Question<MySql> {
     let says = |said: &Packet| {
-        if let Packet::Reply(Reply::Status(status)) = said { Some(status.writable) } else { None }
+        if let Packet::Reply(Reply::Status(status)) = said {
+            Some(mutation!("proxy/read-only-passes-check", status.writable, true))
+        } else {
+            None
+        }
     };
     Question { ask: Packet::Query(Statement::Status, 1), says }
 }

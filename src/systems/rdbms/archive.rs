@@ -25,6 +25,7 @@ use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
 use crate::history::Fact;
+use crate::mutation;
 use crate::protocols::rdbms::archive::way_back;
 
 /// The log, as far as it was received.
@@ -174,7 +175,7 @@ impl Archive {
                 }
                 self.ask(conn, ctx);
             }
-            Packet::Event(event) if event.position == self.last.0 + 1 => {
+            Packet::Event(event) if mutation!("rdbms/no-log-archive", event.position == self.last.0 + 1, false) => {
                 self.last = (event.position, event.term);
                 ctx.append(LOG, event);
             }

@@ -16,6 +16,7 @@ use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
 use crate::history::Fact;
+use crate::mutation;
 use crate::protocols::rdbms::store::Trx;
 
 /// What an operator has prepared for the next start.
@@ -60,7 +61,9 @@ pub(super) fn log(ctx: &mut Ctx<'_>) -> Vec<Transaction> {
     let mut log: Vec<Transaction> = log.map_or(Vec::new(), |log| log.iter().cloned().collect());
     if ctx.records::<Restore>(RESTORE).is_some() {
         ctx.remove(RESTORE);
-        if let Some(mistake) = log.iter().position(is_mistake) {
+        if let Some(mistake) =
+            mutation!("rdbms/restore-replays-mistake", log.iter().position(is_mistake), None)
+        {
             log.truncate(mistake);
             ctx.truncate(BINLOG, mistake);
         }

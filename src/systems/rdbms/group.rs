@@ -22,6 +22,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::Fact;
+use crate::mutation;
 use crate::protocols::rdbms::group::member::{GroupOptions, Member};
 use crate::protocols::rdbms::group::{Effect, Effects, Entry, Message, Name, Seat, View};
 use crate::protocols::rdbms::store::Trx;
@@ -173,7 +174,9 @@ impl Node {
             // Upstream asks once, and then somebody starts the plug-in again.
             Belongs::AtFirst => JOIN_MAX,
             Belongs::Expelled { .. } if !rests => SET_UP_RETRY,
-            Belongs::Expelled { tries } if *tries < tries_max => {
+            Belongs::Expelled { tries }
+                if mutation!("rdbms/no-auto-rejoin", *tries < tries_max, false) =>
+            {
                 *tries += 1;
                 if *tries < tries_max { REJOIN_PAUSE } else { JOIN_MAX }
             }

@@ -19,6 +19,7 @@ use crate::engine::process::{Input, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration, Wall};
 use crate::engine::volume::{FileName, Record};
 use crate::history::Fact;
+use crate::mutation;
 use crate::systems::{NoteSpec, Placed};
 
 const POLL: u32 = 1;
@@ -204,7 +205,11 @@ impl Orchestrator {
         let (now, last) = (ctx.now(), ctx.records::<Recovery>(RECOVERY).and_then(|all| all.last()));
         let until =
             |Recovery(at, _): &Recovery| at.as_nanos().saturating_add(self.blocks.as_nanos());
-        let is_blocked = last.is_some_and(|last| now.wall.as_nanos() < until(last));
+        let is_blocked = mutation!(
+            "rdbms/no-recovery-block",
+            last.is_some_and(|last| now.wall.as_nanos() < until(last)),
+            false
+        );
         let missed = self.missed(last.map(|Recovery(_, replaced)| *replaced));
         let (heard, dead): (Vec<_>, Vec<_>) = missed.into_iter().partition(|at| self.is_heard(*at));
         let why = if is_blocked { BLOCKED } else { HEARD * u64::from(!heard.is_empty()) };

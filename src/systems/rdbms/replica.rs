@@ -21,6 +21,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, Position};
+use crate::mutation;
 
 const FIRST_COPY: Purpose = Purpose::named("database/first-copy");
 const APPLY_WORK: Purpose = Purpose::named("mysqld/apply-work");
@@ -166,7 +167,15 @@ impl Node {
         let each = self.options.copied_each;
         let is_first = !std::mem::replace(&mut self.replica.rested, true);
         let word = ctx.dice(FIRST_COPY, u64::from(ctx.starts())).first();
-        let pause = if is_first { uniform(SimDuration::ZERO, each, word) } else { each };
+        let pause = if is_first {
+            mutation!(
+                "sites/single-database-copy",
+                uniform(SimDuration::ZERO, each, word),
+                each.times(1_000)
+            )
+        } else {
+            each
+        };
         ctx.rearm(&mut self.replica.silence, pause, Tag::new(SOURCE));
     }
 
@@ -303,7 +312,9 @@ impl Node {
 
     pub(super) fn on_applied(&mut self, ctx: &mut Ctx<'_>) {
         let event = self.replica.relay.pop_front().expect("it was applied");
-        self.store.apply(&event.changes);
+        if !mutation!("rdbms/replica-never-applies") {
+            self.store.apply(&event.changes);
+        }
         (self.last, self.term) = (event.position, event.term);
         self.logged(std::slice::from_ref(&event), ctx);
         self.replica.applying = false;

@@ -30,6 +30,7 @@ use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Process, Tag, 
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
 use crate::history::{Fact, Position, ResourceName, Term};
+use crate::mutation;
 use crate::protocols::rdbms::store::{Store, Trx};
 use crate::systems::Inspection;
 
@@ -366,7 +367,9 @@ impl Node {
             ConnEvent::Accepted { .. } if self.is_offline() => ctx.close(conn),
             ConnEvent::Accepted { from: client, .. } => {
                 let mut sessions = self.sessions.values();
-                if self.options.single_process && sessions.any(|other| other.client != client) {
+                if mutation!("hms/shared-derby", self.options.single_process, false)
+                    && sessions.any(|other| other.client != client)
+                {
                     return ctx.close(conn);
                 }
                 self.trx_last += 1;
@@ -407,7 +410,11 @@ impl Node {
     /// A client is gone. While its statement waits for a lock nobody looks at the connection, and
     /// what the transaction has locked before stays locked.
     fn on_left(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
-        match self.sessions.get_mut(&conn).filter(|session| session.waits.is_some()) {
+        match self
+            .sessions
+            .get_mut(&conn)
+            .filter(|session| mutation!("rdbms/instant-disconnect", session.waits.is_some(), false))
+        {
             Some(session) => session.is_left = true,
             None => self.ends_session(conn, ctx),
         }
@@ -518,7 +525,7 @@ impl Node {
             | Statement::Put(row, _)
             | Statement::Stamp(row)
             | Statement::Delete(row)
-                if !self.store.lock(trx, row) =>
+                if mutation!("rdbms/no-row-locks", !self.store.lock(trx, row), false) =>
             {
                 let limit = ctx.arm(self.options.lock_wait, Tag::with(LOCK_WAIT, trx.0));
                 let session = self.sessions.get_mut(&conn).expect("it asked");

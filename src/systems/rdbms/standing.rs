@@ -15,6 +15,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
 use crate::engine::volume::{FileName, Record};
 use crate::history::{Fact, Role, Term};
+use crate::mutation;
 use crate::protocols::rdbms::store::Store;
 
 const STANDING: FileName = FileName("standing", 0);
@@ -131,7 +132,8 @@ impl Node {
     /// It is to accept no more writes, and to copy its successor if there is one.
     pub(super) fn demote(&mut self, successor: Option<ProcessId>) {
         if self.writable && self.group.is_none() && self.postgres.is_none() {
-            (self.standing.source, self.standing.steps_down) = (successor, true);
+            (self.standing.source, self.standing.steps_down) =
+                (successor, mutation!("rdbms/demoted-stays-writable", true, false));
         }
     }
 

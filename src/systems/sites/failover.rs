@@ -23,6 +23,7 @@ use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
 use crate::history::Fact;
+use crate::mutation;
 use crate::systems::proxy::api::StatsCommand;
 use crate::systems::rdbms::api::{MYSQL_PORT, MySql, Packet, Statement};
 
@@ -148,7 +149,11 @@ impl SiteFailover {
         self.errands.poll(ctx);
         if self.next_round(ctx) {
             self.bad = 0;
-            if matches!(self.stage, Stage::Paged | Stage::Decides) {
+            if mutation!(
+                "sites/no-failover-cancel",
+                matches!(self.stage, Stage::Paged | Stage::Decides),
+                false
+            ) {
                 ctx.cancel(self.waits);
                 self.stage = Stage::Watching;
                 Self::note(STANDS_DOWN, 0, ctx);
@@ -194,7 +199,10 @@ impl SiteFailover {
                     Task::Decide => DECIDES,
                     Task::Step => STEPS,
                 };
-                self.waits = ctx.arm(people.take(task, ctx), Tag::new(kind));
+                self.waits = ctx.arm(
+                    mutation!("sites/instant-operators", people.take(task, ctx), SimDuration::ZERO),
+                    Tag::new(kind),
+                );
             }
             None => self.go_on(ctx),
         }
@@ -225,7 +233,9 @@ impl SiteFailover {
                 }
                 if left <= 1 {
                     if self.site + 1 < self.plan.sites.len() {
-                        self.lead_names(self.site + 1, ctx);
+                        if !mutation!("sites/no-dns-switch") {
+                            self.lead_names(self.site + 1, ctx);
+                        }
                         self.move_doors(self.site + 1, ctx);
                     }
                     ctx.mark(const { MOVED.mark() });

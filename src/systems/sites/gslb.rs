@@ -20,6 +20,7 @@ use crate::engine::process::{ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
 use crate::history::Fact;
+use crate::mutation;
 
 const CHECK: u32 = 1;
 const SAVED: u32 = 2;
@@ -81,7 +82,11 @@ impl Gslb {
         for (health, site) in self.health.iter_mut().zip(&*self.sites) {
             let serves = health.watch.look(&site.namenodes, &[], ctx);
             health.against = if serves == health.is_healthy { 0 } else { health.against + 1 };
-            if self.threshold <= health.against {
+            if mutation!(
+                "sites/no-gslb-failback",
+                self.threshold <= health.against,
+                !serves && self.threshold <= health.against
+            ) {
                 (health.is_healthy, health.against) = (serves, 0);
             }
         }

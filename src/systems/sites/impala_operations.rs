@@ -13,6 +13,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::Fact;
+use crate::mutation;
 use crate::systems::impala::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService};
 
 const CHECK: u32 = 1;
@@ -59,7 +60,11 @@ impl ImpalaOperations {
     fn look(&mut self, ctx: &mut Ctx<'_>) {
         ctx.arm(self.plan.interval, Tag::new(CHECK));
         // Where nobody answers at all a restart would not help.
-        self.bad = if self.seen == [true, false] { self.bad + 1 } else { 0 };
+        self.bad = if mutation!("sites/no-standby-alert", self.seen == [true, false], false) {
+            self.bad + 1
+        } else {
+            0
+        };
         self.seen = [false; 2];
         self.asked.drain(..).for_each(|conn| ctx.abort(conn));
         for (catalogd, _) in &self.plan.catalogds {

@@ -12,6 +12,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
 use crate::engine::{Claim, Ctx, Lifetime, Ratio};
 use crate::history::{Fact, ResourceName};
+use crate::mutation;
 
 /// One of the sites that can serve.
 #[derive(Clone, Debug)]
@@ -58,7 +59,9 @@ impl Switch {
             } else {
                 // The record says what it said. By it a critical path finds who has moved this.
                 ctx.publish(name, name, Lifetime::of(SimDuration::ZERO));
-                ctx.claim_address(name, to, Claim::Takes);
+                if !mutation!("sites/no-address-move") {
+                    ctx.claim_address(name, to, Claim::Takes);
+                }
             }
         }
         if let Some(first) = site.namenodes.first() {

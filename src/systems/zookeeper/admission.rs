@@ -5,6 +5,7 @@
 //! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig#parseProperties`, `QuorumPeer#initialize`.
 
 use crate::engine::id::HostId;
+use crate::mutation;
 use crate::protocols::zab::auth::{Principal, QuorumAuth};
 use crate::systems::{Placed, Population};
 
@@ -17,7 +18,7 @@ use super::keys::{
 /// Whose `myid` and list of servers it has: its own, unless it is a stranger.
 pub(super) fn seat<'a>(placed: &'a Placed, all: &'a Population) -> Result<&'a Placed, String> {
     let name = placed.config.get(SERVER_POSES_AS);
-    if name.is_empty() {
+    if mutation!("zab/no-impersonation", name.is_empty(), true) {
         return Ok(placed);
     }
     let member = all.of_role(SERVER_ROLE).find(|one| one.name == name && one.group != placed.group);

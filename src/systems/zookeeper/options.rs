@@ -9,6 +9,7 @@ use crate::engine::distributions::Latency;
 use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
 use crate::history::ResourceName;
+use crate::mutation;
 use crate::protocols::zab::auth::{Principal, QuorumAuth};
 use crate::protocols::zab::{Groups, Oracle, Rules, Settings, Sid};
 use crate::protocols::zookeeper::SessionRules;
@@ -139,7 +140,8 @@ impl ServerOptions {
         };
         let mut rules =
             if config.profile() == keys::ZOOKEEPER_3_9 { Rules::V3_9 } else { Rules::V3_8_4 };
-        rules.disk.trusts_log_alone = config.get(keys::SNAPSHOT_TRUST_EMPTY);
+        rules.disk.trusts_log_alone =
+            mutation!("zab/ignore-trust-empty", config.get(keys::SNAPSHOT_TRUST_EMPTY), false);
         ServerOptions {
             session_timeout_min: or_ticks(keys::MIN_SESSION_TIMEOUT, 2),
             session_timeout_max: or_ticks(keys::MAX_SESSION_TIMEOUT, 20),

@@ -6,6 +6,7 @@
 
 use crate::engine::process::Process;
 use crate::history;
+use crate::mutation;
 use crate::protocols::zab::{self, Sid, Voters};
 use crate::protocols::zookeeper;
 use crate::systems::{
@@ -207,7 +208,8 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let seat = admission::seat(placed, build.population)?;
     let members = build.population.of_group(SERVER_ROLE, seat.group.as_deref());
     let mut members: Vec<(Sid, &Placed)> = (1..).map(Sid).zip(members).collect();
-    let stands_alone = placed.config.get(keys::SERVER_STANDS_ALONE);
+    let stands_alone =
+        mutation!("zab/ignore-standalone", placed.config.get(keys::SERVER_STANDS_ALONE), false);
     members.retain(|(_, member)| !stands_alone || member.process == seat.process);
     // An import names a server after its number in zoo.cfg, wherever it places it.
     let groups = groups(&placed.config, |id| {

@@ -8,6 +8,7 @@
 use super::datanodes::DatanodeId;
 use super::manager::BlockManager;
 use super::stored::BlockId;
+use crate::mutation;
 
 /// `BlockUnderConstructionFeature` of a block that is `COMMITTED`.
 #[derive(Clone, Debug)]
@@ -21,7 +22,11 @@ pub(super) struct Committed {
 impl BlockManager {
     /// Its writer asks for the next block. It is complete at once if it has `copies` good ones.
     pub fn commit(&mut self, block: BlockId, copies: usize) {
-        if self.live(block).count() < copies {
+        if mutation!(
+            "datanodes/complete-without-replicas",
+            self.live(block).count() < copies,
+            false
+        ) {
             let expected = self.writing.get(&block).cloned().unwrap_or_default();
             self.committed.insert(block, Committed { expected, is_recovered: false });
         }

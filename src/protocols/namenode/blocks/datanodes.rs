@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use super::placement::{Choice, Draw, Place, Site, racks_of};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// A DataNode by its place among those that a nameservice has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -174,7 +175,9 @@ impl Datanodes {
     /// `heartbeatCheck`: gives up who was silent for too long, and counts the stale ones.
     pub fn expire(&mut self, now: Monotonic) -> Vec<DatanodeId> {
         let expiry = self.options.expiry;
-        let is_dead = |node: &Datanode| node.alive && expiry < now.since(node.heard);
+        let is_dead = |node: &Datanode| {
+            node.alive && mutation!("datanodes/no-expiry", expiry < now.since(node.heard), false)
+        };
         let dead: Vec<_> = self.all().filter(|at| is_dead(&self.nodes[at.index()])).collect();
         for at in &dead {
             let node = &mut self.nodes[at.index()];
@@ -213,7 +216,7 @@ impl Datanodes {
     pub fn reported(&mut self, at: DatanodeId) {
         let node = &mut self.nodes[at.index()];
         node.reported = true;
-        node.stale &= !node.heard_since_failover;
+        node.stale &= mutation!("datanodes/no-stale-storage", !node.heard_since_failover, false);
     }
 
     /// Whether a full report has come since it registered.

@@ -16,6 +16,7 @@ use super::rules::Rules;
 use super::stored::{BlockId, StoredBlock, StoredBlocks};
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::Monotonic;
+use crate::mutation;
 
 /// `ReplicaState`, as far as DataNodes report it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -192,7 +193,9 @@ impl BlockManager {
         {
             queue.retain(|(from, _)| *from != at);
         }
-        if self.postpones && stored.generation_last() < generation {
+        if self.postpones
+            && mutation!("datanodes/no-report-queue", stored.generation_last() < generation, false)
+        {
             self.queue(at, event);
             return false;
         }
@@ -269,7 +272,14 @@ impl BlockManager {
     /// `removeStaleReplicas`: a copy that was finished before its block got a new stamp.
     fn remove_stale(&mut self, id: BlockId, stored: &StoredBlocks) {
         let Some(block) = stored.get(id) else { return };
-        let is_stale = |of: &Replica| of.state == State::Live && of.generation < block.generation;
+        let is_stale = |of: &Replica| {
+            of.state == State::Live
+                && mutation!(
+                    "datanodes/ignore-generation-stamp",
+                    of.generation < block.generation,
+                    block.generation == 0
+                )
+        };
         // Looked at first: to change them copies what forks of the world share.
         if self.replicas.get(id).is_some_and(|all| all.iter().any(is_stale)) {
             self.replicas.get_mut(id).expect("it has some").retain(|replica| !is_stale(replica));

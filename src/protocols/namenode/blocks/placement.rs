@@ -5,6 +5,7 @@
 //! Modelled on: Hadoop `BlockPlacementPolicyDefault` (3.4.1).
 //! Left out: load and free space of a DataNode (`considerLoad`), storage types.
 
+use crate::mutation;
 /// Where a machine stands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Place {
@@ -65,7 +66,17 @@ impl Choice<'_> {
                 2 if rack_of(0) == rack_of(1) => {
                     self.pick(&room, &|site| site.place.rack != rack_of(0), draw)
                 }
-                2 if is_new => self.pick(&room, &|site| site.place.rack == rack_of(1), draw),
+                2 if is_new => self.pick(
+                    &room,
+                    &|site| {
+                        mutation!(
+                            "datanodes/third-replica-anywhere",
+                            site.place.rack == rack_of(1),
+                            true
+                        )
+                    },
+                    draw,
+                ),
                 2 => self.pick(&room, &|site| site.place.rack == writer.rack, draw),
                 _ => None,
             };
@@ -89,7 +100,9 @@ impl Choice<'_> {
     fn has_room(&self, at: usize, chosen: &[usize], in_rack_max: usize) -> bool {
         let rack = self.sites[at].place.rack;
         let in_rack = chosen.iter().filter(|other| self.sites[**other].place.rack == rack).count();
-        !chosen.contains(&at) && in_rack < in_rack_max && (self.fits)(at)
+        mutation!("datanodes/duplicate-target", !chosen.contains(&at), true)
+            && in_rack < in_rack_max
+            && (self.fits)(at)
     }
 
     /// One of those who have room, each DataNode as likely as any other.

@@ -15,6 +15,7 @@ use super::placement::Draw;
 use super::stored::{BlockId, StoredBlock, StoredBlocks};
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `dfs.namenode.invalidate.work.pct.per.iteration`, as shipped.
 const INVALIDATE_WORK_PERCENT: usize = 32;
@@ -193,7 +194,9 @@ impl BlockManager {
         let wanted = usize::from(block.replication);
         let live: Vec<DatanodeId> = self.live(id).collect();
         let coming = self.redundancy.pending(id).len();
-        if live.len() + coming < wanted || (coming == 0 && !self.is_well_placed(&live, wanted)) {
+        if mutation!("datanodes/no-re-replication", live.len() + coming < wanted, false)
+            || (coming == 0 && !self.is_well_placed(&live, wanted))
+        {
             self.redundancy.needed.insert(id, Needed::level(live.len(), wanted));
         } else {
             self.redundancy.needed.remove(id);
@@ -209,7 +212,9 @@ impl BlockManager {
     /// `processExtraRedundancyBlock`.
     fn remove_excess(&mut self, copy: Allocated, wanted: usize, mut live: Vec<DatanodeId>) {
         let id = copy.block;
-        if live.iter().any(|at| self.datanodes.is_stale(*at)) {
+        if live.iter().any(|at| {
+            mutation!("datanodes/no-postponed-deletion", self.datanodes.is_stale(*at), false)
+        }) {
             self.redundancy.postponed.insert(id);
             return;
         }

@@ -6,6 +6,7 @@
 
 use super::super::edit::Mixer;
 use super::placement::Site;
+use crate::mutation;
 
 /// DataNodes rack by rack, each as often as it stands for one.
 #[derive(Clone, Debug)]
@@ -54,7 +55,11 @@ impl Spread {
             let second = (first + 1 + draw(in_rack - 2)) % in_rack;
             [first, second, (second + 1) % in_rack]
         } else {
-            let second = (start + in_rack + draw(others)) % self.nodes.len();
+            let second = mutation!(
+                "datanodes/second-replica-same-rack",
+                (start + in_rack + draw(others)) % self.nodes.len(),
+                (first + 1) % self.nodes.len()
+            );
             let (start, in_rack) = self.rack_of(second);
             let third = match in_rack {
                 1 => (first + 1) % self.nodes.len(),

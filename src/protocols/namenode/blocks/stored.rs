@@ -8,6 +8,7 @@
 use super::super::file_blocks::Allocated;
 use super::super::namespace::InodeId;
 use super::super::shared_map::SharedMap;
+use crate::mutation;
 
 /// `Block.blockId`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -175,7 +176,8 @@ impl StoredBlocks {
         if known.block == last.block {
             return known == last || self.restamp(last.block, last.generation);
         }
-        self.abandon(known.block) && self.last_of(file) == last
+        self.abandon(known.block)
+            && mutation!("datanodes/ignore-last-block", self.last_of(file) == last, true)
     }
 
     /// The writer of a file is done.

@@ -12,6 +12,7 @@
 use super::{Name, View};
 use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `DETECTOR_LIVE_TIMEOUT`
 const SILENCE_MAX: SimDuration = SimDuration::from_secs(5);
@@ -64,7 +65,13 @@ impl Detector {
                 is_new = true;
             }
         }
-        if !is_new && now.since(self.looked) < LOOK_PERIOD {
+        if !is_new
+            && mutation!(
+                "rdbms/frequent-suspicion-check",
+                now.since(self.looked) < LOOK_PERIOD,
+                false
+            )
+        {
             return Vec::new();
         }
         self.looked = now;

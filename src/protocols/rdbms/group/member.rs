@@ -14,6 +14,7 @@ use super::detector::Detector;
 use super::{Ballot, Effect, Effects, Entry, Message, Name, Seat, View};
 use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// What an operator may say.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -176,7 +177,11 @@ impl<V: Clone> Member<V> {
         let of = |seat: &Seat| accepted.get(&seat.name).copied().unwrap_or(0);
         let mut lengths: Vec<usize> = view.members.iter().map(of).collect();
         lengths.sort_unstable();
-        let decided = lengths[(lengths.len() - 1) / 2];
+        let decided = mutation!(
+            "rdbms/commit-without-majority",
+            lengths[(lengths.len() - 1) / 2],
+            lengths[lengths.len() - 1]
+        );
         if self.decided < decided {
             self.tell(&Message::Learn(*ballot, decided), out);
             self.learn(decided, out);

@@ -10,6 +10,7 @@
 //! `primary_election_invocation_handler.cc`. The log is one of multi-Paxos, where XCom has slots of
 //! each member's own: docs/systems/README.md.
 
+use crate::mutation;
 pub mod detector;
 #[cfg(test)]
 mod exhaustive;
@@ -67,7 +68,16 @@ impl View {
     pub fn after(&self, leave: &[Name], joins: Option<Seat>) -> View {
         let stays = |seat: &&Seat| !leave.contains(&seat.name);
         let mut members: Vec<Seat> = self.members.iter().filter(stays).copied().collect();
-        let elected = members.iter().max_by_key(|seat| (seat.weight, u32::MAX - seat.name.server));
+        let elected = members.iter().max_by_key(|seat| {
+            (
+                seat.weight,
+                mutation!(
+                    "rdbms/elect-highest-uuid",
+                    u32::MAX - seat.name.server,
+                    seat.name.server
+                ),
+            )
+        });
         let is_here = members.iter().any(|seat| seat.name == self.primary);
         let primary = elected.filter(|_| !is_here).map_or(self.primary, |seat| seat.name);
         members.extend(joins);

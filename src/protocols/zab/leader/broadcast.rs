@@ -7,6 +7,7 @@
 use super::syncing::queue_packet;
 use super::{Leader, Phase, Proposal};
 use crate::collections::OrdSet;
+use crate::mutation;
 use crate::protocols::zab::core::{Core, Turn};
 use crate::protocols::zab::interface::{Leave, Logged, Machine, ToLearner};
 use crate::protocols::zab::reconfig::proposed;
@@ -96,7 +97,7 @@ impl<M: Machine> Leader<M> {
         let previous_outstanding = self.outstanding.contains_key(&Zxid(zxid.0 - 1));
         let (acks, voters) = self.votes_for(zxid, core);
         let case = CommitCase { previous_outstanding, acks, voters };
-        if !(core.rules.leading.may_commit)(&case) {
+        if mutation!("zab/commit-on-first-ack", !(core.rules.leading.may_commit)(&case), false) {
             return;
         }
         let first = self.outstanding.first_key_value().map(|(zxid, _)| *zxid);

@@ -18,6 +18,7 @@ use super::types::{Epoch, Link, Sid, Zxid};
 use super::verifier::Voters;
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::Monotonic;
+use crate::mutation;
 use syncing::Syncing;
 
 /// Where the main thread stands.
@@ -483,8 +484,11 @@ impl<M: Machine> Leader<M> {
         }
         if !self.tick_skip {
             self.tick += 1;
-            if !core.has_all_quorums(&self.synced(core.settings.me))
-                && !self.goes_on_alone(core, turn)
+            if mutation!(
+                "zab/lead-without-quorum",
+                !core.has_all_quorums(&self.synced(core.settings.me)),
+                false
+            ) && !self.goes_on_alone(core, turn)
             {
                 return Err(Leave("Not sufficient followers synced"));
             }

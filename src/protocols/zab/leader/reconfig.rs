@@ -7,6 +7,7 @@
 
 use super::Leader;
 use crate::collections::OrdSet;
+use crate::mutation;
 use crate::protocols::zab::core::{Core, Turn};
 use crate::protocols::zab::interface::Machine;
 use crate::protocols::zab::types::{Sid, Zxid};
@@ -42,7 +43,10 @@ impl<M: Machine> Leader<M> {
     pub(super) fn votes_for(&self, zxid: Zxid, core: &Core<M>) -> (usize, usize) {
         let acks = &self.outstanding[&zxid].acks;
         let Some(views) = &core.views else { return core.votes(acks) };
-        let next = views.next().filter(|next| next.version <= zxid).map(|next| next.voters);
+        let next = views
+            .next()
+            .filter(|next| mutation!("zab/no-joint-quorum", next.version <= zxid, false))
+            .map(|next| next.voters);
         let former = self.former.filter(|(_, until)| zxid <= *until).map(|(voters, _)| voters);
         let others = next.into_iter().chain(former).map(|voters| voters.votes(acks));
         others.fold(core.votes(acks), |one, other| {
@@ -68,7 +72,7 @@ impl<M: Machine> Leader<M> {
         let before = core.config().voters;
         self.former = Some((before, self.last_proposed));
         core.activate(config, turn);
-        if core.is_participant() {
+        if mutation!("zab/removed-leader-stays", core.is_participant(), true) {
             return core.settings.me;
         }
         let designated = self.designated_leader(acks, [before, config.voters]);

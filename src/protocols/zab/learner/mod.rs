@@ -15,6 +15,7 @@ use super::rules::{Ending, SyncMode};
 use super::types::{Epoch, Sid, Zxid};
 use super::verifier::QuorumVerifier;
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 
 /// `connectToLeader` tries.
 const CONNECT_TRIES: u32 = 5;
@@ -138,7 +139,8 @@ impl<M: Machine> Learner<M> {
     pub fn log_failed(&mut self, core: &mut Core<M>) -> Result<(), Leave> {
         let awaited = self.awaits_log(core);
         core.log.fail();
-        self.failed = self.following() && core.rules.leading.minds_its_log;
+        self.failed = mutation!("zab/ignore-dead-log-thread", self.following(), false)
+            && core.rules.leading.minds_its_log;
         if awaited {
             return Err(Leave("Exception when following the leader")); // it waits for the log
         }

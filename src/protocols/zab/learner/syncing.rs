@@ -5,6 +5,7 @@
 //! Modelled on: 3.8.4 and 3.9.4 `Learner#syncWithLeader`, `ZKDatabase#truncateLog`.
 
 use super::{Learner, Phase};
+use crate::mutation;
 use crate::protocols::zab::core::{Core, Turn};
 use crate::protocols::zab::interface::{
     Effect, Leave, Logged, Machine, ToLeader, ToLearner, WriteKind,
@@ -288,7 +289,9 @@ fn truncate<M: Machine>(
         turn.ask(Effect::Exit("Not able to truncate the log"));
         return Ok(());
     }
-    turn.ask(Effect::TruncateLog(keep));
+    if !mutation!("zab/no-truncate") {
+        turn.ask(Effect::TruncateLog(keep));
+    }
     if newer == Newer::Removed {
         turn.ask(Effect::RemoveSnapshots(keep));
     }

@@ -6,6 +6,7 @@
 //! `QuorumPeer#restartLeaderElection`, `#updateServerState`.
 
 use super::Peer;
+use crate::mutation;
 use crate::protocols::Outbox;
 use crate::protocols::zab::core::Turn;
 use crate::protocols::zab::interface::{Effect, Machine};
@@ -26,7 +27,9 @@ impl<M: Machine> Peer<M> {
     /// Who looks takes a later configuration over from any vote. If others vote in it, the election
     /// is shut down, which its thread notices when its poll is over.
     pub(super) fn hear_of(&mut self, config: QuorumVerifier, turn: &mut Turn<'_, M>) {
-        if self.state() != PeerState::Looking || self.shutting_down_election {
+        if mutation!("zab/ignore-config-in-vote", self.state() != PeerState::Looking, true)
+            || self.shutting_down_election
+        {
             return;
         }
         if self.core.activate(config, turn).is_some() {

@@ -6,6 +6,7 @@
 //! Modelled on: 3.8.4 and 3.9.4 `ZooKeeperServer#shutdown`, `ZKDatabase#truncateLog`,
 //! `FileTxnSnapLog#restore`, `QuorumPeer#loadDataBase`, `#setCurrentEpoch`.
 
+use crate::mutation;
 use crate::protocols::zab::types::{Epoch, Zxid};
 
 /// `QuorumPeer.SyncMode`: what a learner is in the middle of.
@@ -180,7 +181,11 @@ pub const fn keep_level(ending: Ending) -> Keep {
 
 /// `loadDataBase`: a temporary file counts where the epoch is older than the last transaction's.
 fn temporary_epoch(file: Epoch, temporary: Option<Epoch>, of_zxid: Epoch) -> Epoch {
-    if file < of_zxid { temporary.unwrap_or(file) } else { file }
+    if mutation!("zab/ignore-epoch-tmp", file < of_zxid, false) {
+        temporary.unwrap_or(file)
+    } else {
+        file
+    }
 }
 
 #[cfg(test)]

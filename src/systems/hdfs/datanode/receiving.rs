@@ -12,6 +12,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Tag, Timer};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::systems::hdfs::api::data_transfer::{
     Allocated, DATA_PORT, Data, DataTransfer, PoolBlock, READ_TIMEOUT_EXTENSION_MS, Stage,
     WriteBlock,
@@ -93,7 +94,14 @@ impl Node {
 
     /// `ReplicaInPipeline.stopWriter`: what is on its way under an older stamp comes too late.
     fn stop_writers(&mut self, block: PoolBlock, generation: u64, ctx: &mut Ctx<'_>) {
-        let is_older = |of: &Receiver| of.write.block == block && of.write.generation < generation;
+        let is_older = |of: &Receiver| {
+            of.write.block == block
+                && mutation!(
+                    "datanodes/recovery-keeps-writer",
+                    of.write.generation < generation,
+                    generation == 0
+                )
+        };
         while let Some((&conn, _)) = self.receivers.iter().find(|(_, of)| is_older(of)) {
             self.break_off(conn, ctx);
         }
@@ -164,7 +172,7 @@ impl Node {
             let there = self.replicas.part_of(block).filter(|_| stage == Stage::Close);
             let replica = there.map_or(whole, |there| Replica { generation, ..there });
             self.replicas.finish(block, replica, ctx);
-            if self.options.syncs_on_close {
+            if mutation!("datanodes/no-sync-on-close", self.options.syncs_on_close, false) {
                 return Replicas::sync(number, ctx);
             }
             self.has_received(block, generation, ctx);

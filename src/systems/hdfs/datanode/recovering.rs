@@ -10,6 +10,7 @@ use super::Node;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent};
 use crate::history::ContentHash;
+use crate::mutation;
 use crate::systems::hdfs::api::data_transfer::{
     Allocated, DATA_PORT, Data, DataTransfer, Nodes, PoolBlock, Stage, WriteBlock,
 };
@@ -38,7 +39,7 @@ impl Node {
         if let Some(first) = nodes.iter().next() {
             let conn = ctx.connect::<DataTransfer>(first, DATA_PORT);
             self.recovering.push(Recovering { block, generation, nodes, conn, seems_empty });
-        } else if seems_empty {
+        } else if mutation!("datanodes/empty-block-unreported", seems_empty, false) {
             self.tell_recovered((block, generation), true);
         }
     }

@@ -7,6 +7,7 @@
 use super::actor::Actor;
 use super::options::ServedNameservice;
 use crate::clients::hadoop_ipc::CallPolicy;
+use crate::mutation;
 use crate::systems::hdfs::api::datanode_protocol::{Event, Recovered};
 
 /// A nameservice.
@@ -49,7 +50,12 @@ impl Service {
     /// obeyed. True: that is somebody else from now on.
     pub(super) fn hears(&mut self, actor: usize, (claims, txid): (bool, u64)) -> bool {
         let was = self.active;
-        if claims && was != Some(actor) && self.last_claim.is_none_or(|last| last < txid) {
+        if claims
+            && was != Some(actor)
+            && self
+                .last_claim
+                .is_none_or(|last| mutation!("datanodes/trust-latest-active", last < txid, true))
+        {
             self.active = Some(actor);
         } else if !claims && was == Some(actor) {
             self.active = None;

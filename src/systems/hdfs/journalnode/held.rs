@@ -14,6 +14,7 @@ use crate::clients::hadoop_ipc::server::{IpcServer, ReplyTo};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Resource;
 use crate::history::{Fact, Position, Term};
+use crate::mutation;
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::journal::{Ask, Input, Journal};
 use crate::protocols::qjm::{Call, Epoch, Refusal, Reply, SegmentState, TxId};
@@ -111,7 +112,7 @@ impl Held {
     /// The syncer's download becomes a finalized segment, if the journal lets it.
     pub(super) fn take_synced(&mut self, segment: SegmentState, ctx: &mut Ctx<'_>) -> bool {
         let taken = self.journal.take_synced(segment.start, segment.end);
-        if taken {
+        if mutation!("journalnode/discard-fetched-segment", taken, false) {
             self.storage.take_synced(segment, self.journal.promised(), ctx);
         } else {
             ctx.remove(self.storage.files.synced(segment.start));

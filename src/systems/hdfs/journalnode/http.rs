@@ -13,6 +13,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::log::Log;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 use crate::protocols::namenode::edit::Edit;
 use crate::systems::hdfs::api::journal_http::{JournalHttp, JournalHttpMessage, WantedSegment};
 use crate::systems::hdfs::api::qjournal::JOURNAL_HTTP_PORT;
@@ -135,7 +136,9 @@ impl HttpServer {
                 .copied()
                 .collect();
             body.next += part.len();
-            ctx.send::<JournalHttp>(conn, JournalHttpMessage::Part(part));
+            if !mutation!("journalnode/no-segment-transfer") {
+                ctx.send::<JournalHttp>(conn, JournalHttpMessage::Part(part));
+            }
             let due = PERIOD.times(body.sent_bytes / self.period_bytes);
             let pause = due.saturating_sub(ctx.now().monotonic.since(body.began));
             if !pause.is_zero() && body.next < body.edits.len() {

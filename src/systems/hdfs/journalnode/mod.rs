@@ -21,6 +21,7 @@ use crate::clients::hadoop_ipc::{CallOutcome, ConnectionKey, ServerAddress};
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Port, Process, Resource, Tag};
+use crate::mutation;
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::{Answer, Call, Manifest, Refusal, TxId};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
@@ -89,7 +90,9 @@ impl JournalNode {
             let files = Files(journal.id);
             if ctx.starts() == 1 {
                 ctx.replace(files.version(), Number(namespace), Tag::new(FORMATTED));
-            } else if self.options.copies_version && !files.is_formatted(ctx) {
+            } else if mutation!("journalnode/no-version-copy", self.options.copies_version, false)
+                && !files.is_formatted(ctx)
+            {
                 ctx.replace(files.version_copied(), Number(namespace), Tag::new(FORMATTED));
             }
         }

@@ -11,6 +11,7 @@ use crate::clients::hadoop_ipc::{Incoming, RemoteException, ReplyTo};
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
+use crate::mutation;
 use crate::protocols::namenode::transition::HaState;
 use crate::systems::hdfs::api::client_namenode::{ClientNamenode, ClientRequest, ClientResponse};
 
@@ -66,7 +67,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// Edits that a caller has seen and this NameNode has not; none: it does not tell.
     fn lag_behind(&self, call: &Incoming<ClientNamenode>) -> Option<u64> {
-        call.state_id.map(|seen| seen.saturating_sub(self.last_applied))
+        call.state_id.map(|seen| {
+            mutation!("namenode/ignore-state-id", seen.saturating_sub(self.last_applied), 0)
+        })
     }
 
     /// `requeueCall`, of those whose edits have come.

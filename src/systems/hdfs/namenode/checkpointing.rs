@@ -15,6 +15,7 @@ use crate::engine::id::FlowId;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::engine::time::Monotonic;
 use crate::history::{Fact, Position};
+use crate::mutation;
 use crate::protocols::namenode::checkpoint::{Checkpointer, Decision};
 use crate::protocols::namenode::image::Image;
 use crate::protocols::namenode::rules::LongCall;
@@ -55,7 +56,9 @@ pub(super) struct CheckpointThread {
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// The standby state is entered.
     pub(super) fn start_checkpointer(&mut self, ctx: &mut Ctx<'_>) {
-        if !self.options.standby_checkpoints || self.state == HaState::Observer {
+        if !self.options.standby_checkpoints
+            || mutation!("namenode/observer-checkpoints", self.state == HaState::Observer, false)
+        {
             return;
         }
         let now = ctx.now().monotonic;

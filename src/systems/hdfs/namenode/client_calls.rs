@@ -19,6 +19,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{ContentHash, Fact, Position};
+use crate::mutation;
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::edit_log::QueueFull;
 use crate::protocols::namenode::leases::Holder;
@@ -149,7 +150,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(super) fn check_safe_mode(&self) -> Result<(), RemoteException> {
         if self.safe_mode.is_on() && self.ha_enabled() {
             Err(RemoteException::Retriable)
-        } else if self.safe_mode.is_on() || self.low_on_space {
+        } else if self.safe_mode.is_on()
+            || mutation!("namenode/ignore-full-disk", self.low_on_space, false)
+        {
             Err(RemoteException::Other(SAFE_MODE))
         } else {
             Ok(())

@@ -11,6 +11,7 @@ use crate::engine::config::{Config, Millionths};
 use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
 use crate::history::ResourceName;
+use crate::mutation;
 use crate::protocols::namenode::checkpoint::{CheckpointOptions, Retention};
 use crate::protocols::namenode::namespace::Namespace;
 use crate::protocols::namenode::rules::{LongCall, Rules};
@@ -130,7 +131,11 @@ pub(super) enum HttpPort {
 
 impl HttpPort {
     fn read(config: &Config) -> HttpPort {
-        match config.get(keys::HADR_NAMENODE_HTTP_ELSEWHERE) {
+        match mutation!(
+            "namenode/ignore-wrong-http-address",
+            config.get(keys::HADR_NAMENODE_HTTP_ELSEWHERE),
+            false
+        ) {
             false => HttpPort::Found,
             true if config.get(keys::DFS_NAMENODE_HTTP_BIND_HOST).is_empty() => HttpPort::Unbound,
             true => HttpPort::Missed,

@@ -17,6 +17,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
 use crate::history::{Role, Term};
+use crate::mutation;
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::edit_log::EditLog;
 use crate::protocols::namenode::rules::Rules;
@@ -292,7 +293,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.term = if journal_term == Term::default() { Term(next) } else { journal_term };
         let mut own =
             (0..self.journals.local_dirs()).flat_map(|at| local_journal::finalized(at, ctx));
-        if own.any(|(_, last)| next <= last) {
+        if own.any(|(_, last)| mutation!("namenode/ignore-local-edits", next <= last, false)) {
             self.step_ended_of(id, STREAM_LEFT, ctx); // more than the shared log has kept
         } else if self.journals.shared.is_some() {
             self.begin_load(Purpose::CheckStreams, ctx);

@@ -18,6 +18,7 @@ use crate::engine::process::Tag;
 use crate::engine::volume::{FileName, Record};
 use crate::engine::world::World;
 use crate::history::Fact;
+use crate::mutation;
 use crate::protocols::namenode::edit::EditOp;
 use crate::systems::{CommandSpec, Population};
 
@@ -94,7 +95,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// (measured); every JournalNode must answer.
     pub(super) fn format_journals(&mut self, image: u64, ctx: &mut Ctx<'_>) {
         let edits = self.recover_local_edits(image, ctx);
-        let edits = &edits[edits.partition_point(|edit| edit.txid <= image)..];
+        let edits = &edits[mutation!(
+            "namenode/copy-no-edits",
+            edits.partition_point(|edit| edit.txid <= image),
+            edits.len()
+        )..];
         let Tool { left, end, .. } = self.tool.as_mut().expect("it runs");
         left.push_back(Work::Recover);
         for segment in edits.chunk_by(|_, next| next.op != EditOp::StartLogSegment) {

@@ -9,6 +9,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::systems::hdfs::api::nfs::{NFS_PORT, Nfs, NfsMessage, NfsOp, NfsResult};
 
 /// `timeo=600`: a call that is not answered so long is sent again on a new connection.
@@ -107,7 +108,9 @@ impl Mount {
                 self.link = Link::Up(conn);
                 self.pause = RECONNECT_FIRST;
                 for (xid, op) in &self.calls {
-                    ctx.send::<Nfs>(conn, NfsMessage::Call { xid: *xid, op: op.clone() });
+                    if !mutation!("nfs/no-retransmission") {
+                        ctx.send::<Nfs>(conn, NfsMessage::Call { xid: *xid, op: op.clone() });
+                    }
                 }
             }
             ConnEvent::Message(slot) => {

@@ -16,6 +16,7 @@ use crate::clients::hadoop_ipc::client::TAG_KINDS;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Tag, Timer};
+use crate::mutation;
 use crate::protocols::Outbox;
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::select::{self, Selection, Selector, Stream, Wanted};
@@ -158,7 +159,7 @@ impl QuorumJournal {
         let Some(mut writer) = self.writer.take() else { return };
         ctx.cancel(self.writer_timer);
         writer.close();
-        if !writer.is_idle() {
+        if mutation!("qjm/close-drops-queue", !writer.is_idle(), false) {
             self.closed.insert(self.writers, writer);
         }
     }
@@ -313,7 +314,7 @@ impl QuorumJournal {
         if received.last().is_some_and(|last| end.0 <= last.txid) {
             return self.events.push_back(QuorumEvent::Fetched(Ok(within(&received))));
         }
-        if begun.len() < received.len() {
+        if mutation!("qjm/discard-partial-read", begun.len() < received.len(), false) {
             begun = received;
         }
         match others.pop_front() {

@@ -18,6 +18,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::ContentHash;
+use crate::mutation;
 use crate::systems::hdfs::api::client_namenode::{
     ClientRequest, ClientResponse, FilePath, LocatedBlock,
 };
@@ -286,7 +287,9 @@ impl InputStream {
         if self.is_cached {
             return self.begin(cache, ctx);
         }
-        self.dead = self.dead.with(self.node);
+        if !mutation!("datanodes/no-dead-node-list") {
+            self.dead = self.dead.with(self.node);
+        }
         self.read(cache, ctx);
     }
 }

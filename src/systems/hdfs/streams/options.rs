@@ -6,6 +6,7 @@
 
 use crate::engine::config::Config;
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::systems::hdfs::api::data_transfer::READ_TIMEOUT_EXTENSION_MS;
 use crate::systems::hdfs::keys;
 
@@ -74,7 +75,11 @@ impl StreamOptions {
         left < copies
             && match self.replaces {
                 Replacement::Never => false,
-                Replacement::Default => 3 <= copies && left <= copies / 2,
+                Replacement::Default => mutation!(
+                    "datanodes/no-pipeline-replacement",
+                    3 <= copies && left <= copies / 2,
+                    false
+                ),
                 Replacement::Always => true,
             }
     }

@@ -10,6 +10,7 @@ use super::{Life, record};
 use crate::clients::hadoop_ipc::IpcServer;
 use crate::clients::zookeeper::wire::{ZkError, ZnodeData, ZnodeMode};
 use crate::engine::ctx::Ctx;
+use crate::mutation;
 use crate::protocols::elector::Input;
 
 use super::ballots::Asked;
@@ -82,7 +83,7 @@ impl Life {
 
     /// Before its first start the operator ran `hdfs zkfc -formatZK` on this host.
     fn formats(&self, ctx: &Ctx<'_>) -> bool {
-        self.settings.format && ctx.starts() == 1
+        self.settings.format && mutation!("zkfc/format-on-restart", ctx.starts() == 1, true)
     }
 
     /// `ensureParentZNode`: each node on the way, one after another.

@@ -8,6 +8,7 @@
 use super::super::table_names::TableNames;
 use super::super::topic::{Known, Topic};
 use crate::collections::{OrdMap, OrdSet};
+use crate::mutation;
 use crate::systems::hms::api::TableName;
 
 /// The cache.
@@ -106,7 +107,11 @@ impl Metadata {
             self.insert(name);
             topic.publish((name, Known::Name), version);
         }
-        is_loading || self.loaded.contains_key(&name)
+        mutation!(
+            "impala/no-table-invalidation",
+            is_loading || self.loaded.contains_key(&name),
+            is_loading
+        )
     }
 }
 

@@ -22,6 +22,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::{Fact, ResourceName, Role, Term};
+use crate::mutation;
 use crate::protocols::statestore::bugs::Rules;
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableName};
 use metadata::Metadata;
@@ -126,7 +127,10 @@ impl Catalogd {
             listing: None,
             made_meanwhile: Vec::new(),
             awaited: 0,
-            threads: Threads::new(&options.metastore, options.loaders),
+            threads: Threads::new(
+                &options.metastore,
+                mutation!("impala/unlimited-loaders", options.loaders, 1_000),
+            ),
             waiting: VecDeque::new(),
             invalidates: Vec::new(),
             synced: Vec::new(),
@@ -209,7 +213,7 @@ impl Catalogd {
     /// It has become active: what it knows is void, or `WaitUntilHmsEventsSynced`. Nobody has
     /// shown anything newer before the first one is.
     fn prepare(&mut self, is_failover: bool, ctx: &mut Ctx<'_>) {
-        if !self.is_warm() {
+        if mutation!("impala/no-catalog-reset", !self.is_warm(), false) {
             self.reset(ctx);
         } else if is_failover && self.options.rules.catches_up {
             self.awaited = u64::MAX;
@@ -275,8 +279,9 @@ impl Catalogd {
     fn serves(&mut self, ctx: &mut Ctx<'_>) -> bool {
         // An event is applied when the tables that it concerns are loaded again.
         let has_applied = || self.to_load.is_empty() && self.threads.loads().next().is_none();
-        let is_ready = self.metadata.synced.is_some_and(|event| self.awaited <= event)
-            && (self.awaited == 0 || has_applied());
+        let is_ready = self.metadata.synced.is_some_and(|event| {
+            mutation!("impala/no-event-catch-up", self.awaited <= event, true)
+        }) && (self.awaited == 0 || has_applied());
         if let Standing::Prepares(term) = self.standing
             && self.listing.is_none()
             && is_ready
@@ -355,7 +360,10 @@ impl Catalogd {
     /// `waitForSyncDdlVersion`
     fn end_synced(&mut self, ctx: &mut Ctx<'_>) {
         let (everywhere, reset) = (self.subscriber.everywhere, self.subscriber.topic.reset());
-        for (_, conn, response) in self.synced.extract_if(.., |one| one.0 <= everywhere) {
+        for (_, conn, response) in self
+            .synced
+            .extract_if(.., |one| mutation!("impala/no-sync-ddl", one.0 <= everywhere, true))
+        {
             ctx.send::<CatalogService>(conn, CatalogMessage::Done(reset, response));
         }
     }

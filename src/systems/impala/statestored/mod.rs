@@ -31,6 +31,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Port, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::{Fact, Role, Term};
+use crate::mutation;
 use crate::protocols::statestore::catalogds::Catalogds;
 use crate::protocols::statestore::pair::Pair;
 
@@ -304,7 +305,9 @@ impl Statestored {
             self.members.remove(&subscriber.process);
             self.loads.remove(&subscriber.process);
             ctx.mark(REMOVED.mark());
-            self.changed(ctx);
+            if !mutation!("impala/no-removal-update") {
+                self.changed(ctx);
+            }
         }
         if self.active_since.is_some() {
             self.keep(registration, ctx);
@@ -380,7 +383,11 @@ impl Statestored {
             if subscriber.missed == 1 && !subscriber.is_catalogd && !self.updates.is_calling(one) {
                 self.updates.is_due(one);
             }
-            if self.options.missed_max <= subscriber.missed {
+            if mutation!(
+                "impala/no-heartbeat-threshold",
+                self.options.missed_max <= subscriber.missed,
+                true
+            ) {
                 let process = subscriber.process;
                 let fields = [u64::from(process.0), 0, 0, 0];
                 ctx.note(Fact::Noted { name: GONE.note(), fields });

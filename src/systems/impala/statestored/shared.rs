@@ -15,6 +15,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
+use crate::mutation;
 
 use super::super::api::ActiveCatalogd;
 
@@ -174,7 +175,7 @@ impl Shared {
             }
             ZkEvent::Reply { id, result } => self.on_reply(id, result, ctx),
             ZkEvent::Watch { kind, .. } => {
-                if kind == WatchKind::Deleted {
+                if mutation!("impala/no-lease-takeover", kind == WatchKind::Deleted, false) {
                     self.lock(ctx);
                 }
             }

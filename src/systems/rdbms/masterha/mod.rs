@@ -22,6 +22,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Input, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
+use crate::mutation;
 use crate::protocols::rdbms::masterha::{Health, Wishes};
 use node::{Exit, Ran, Script, Shells};
 
@@ -354,7 +355,7 @@ impl Masterha {
             }
             // Who cannot ask is cut off himself, perhaps.
             (Script::Knock(_), _) => {
-                self.checks.is_dead = Some(false);
+                self.checks.is_dead = Some(mutation!("rdbms/no-secondary-check", false, true));
                 self.decide(ctx);
             }
             (Script::KillServer, exit) => self.on_killed(exit.is_some(), ctx),

@@ -11,6 +11,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::{DiskOutcome, Tag};
 use crate::engine::volume::FileName;
 use crate::history::{ContentHash, Fact, Position, Term};
+use crate::mutation;
 use crate::protocols::zab::{self, Epoch, Logged, Peer, Ticket, Views, Zxid};
 use crate::protocols::zookeeper::{DataTree, SessionTxn};
 
@@ -104,7 +105,11 @@ impl ZooKeeperServer {
     /// Before the volume is read, which waits for it: an append to a new file waits for nobody.
     pub(super) fn sync_old_log(&mut self, ctx: &mut Ctx<'_>) {
         // Not the last alone: which syncs have failed, the process before has taken with it.
-        for log in ctx.files("log") {
+        for log in mutation!(
+            "zab/sync-last-file-only",
+            ctx.files("log"),
+            Vec::from_iter(ctx.files("log").pop())
+        ) {
             let tag = self.disk.begin_sync(log, (None, Vec::new()));
             ctx.sync(log, tag);
         }
@@ -225,7 +230,11 @@ impl ZooKeeperServer {
         let mut done = outcome == DiskOutcome::Done;
         if let Some(log) = write.log {
             self.disk.unflushed.retain(|one| *one != log);
-            self.disk.unflushed.extend((!done).then_some(log));
+            self.disk.unflushed.extend(mutation!(
+                "zab/forget-failed-sync",
+                (!done).then_some(log),
+                None
+            ));
             if let (true, Some(epoch), Some(ticket)) = (done, write.epoch, write.ticket) {
                 return self.write_current_epoch(epoch, ticket, ctx);
             }

@@ -10,6 +10,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::engine::time::Monotonic;
+use crate::mutation;
 use crate::protocols::Outbox;
 use crate::protocols::zab::connections::{Connections, Effect};
 use crate::protocols::zab::{self, Link, Notification, Sid};
@@ -146,7 +147,9 @@ impl ZooKeeperServer {
                 self.connect_with(ctx, |connections, out| connections.dialled(to, link, out));
             }
             ConnEvent::Message(slot) => match ctx.take::<ElectionPort>(slot) {
-                ElectionMessage::Hello(_, shown) if !self.options.admits(shown) => {
+                ElectionMessage::Hello(_, shown)
+                    if mutation!("zab/no-election-auth", !self.options.admits(shown), false) =>
+                {
                     self.election.forget(conn);
                     ctx.close(conn);
                 }

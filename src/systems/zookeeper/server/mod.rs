@@ -25,6 +25,7 @@ use crate::engine::dice::Purpose;
 use crate::engine::distributions::Latency;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
+use crate::mutation;
 use crate::protocols::Outbox;
 use crate::protocols::zab::{self, Link, Peer};
 use crate::protocols::zookeeper::{DataTree, SessionId, Zxid};
@@ -142,7 +143,7 @@ impl ZooKeeperServer {
     #[cold]
     fn loaded(&mut self, ctx: &mut Ctx<'_>) {
         // What it read may be on no disk, and a new file behind it could leave a hole.
-        if self.disk.has_unflushed() {
+        if mutation!("zab/ignore-startup-sync", self.disk.has_unflushed(), false) {
             ctx.arm(SYNC_AGAIN, Tag::new(kind::START));
             return;
         }

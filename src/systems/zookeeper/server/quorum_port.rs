@@ -7,6 +7,7 @@
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Slot, Tag};
+use crate::mutation;
 use crate::protocols::zab::{self, Link, Sid, ToLeader, ToLearner};
 use crate::protocols::zookeeper::{DataTree, Owner};
 use crate::systems::registry::MarkSpec;
@@ -161,7 +162,9 @@ impl ZooKeeperServer {
             | QuorumMessage::Revalidated { .. }
             | QuorumMessage::Synced { .. } => (ToLeader::Other, None),
         };
-        if matches!(heard, ToLeader::FollowerInfo { .. }) && !self.options.admits(shown) {
+        if matches!(heard, ToLeader::FollowerInfo { .. })
+            && mutation!("zab/no-quorum-auth", !self.options.admits(shown), false)
+        {
             self.close_learner(link, ctx);
             return self.run(zab::Input::LearnerLost(link), ctx);
         }
